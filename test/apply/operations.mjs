@@ -6,7 +6,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TABLE } from '../../packages/cli/dist/cluster-file/commands/table.js';
+import { TABLE } from '../../packages/cli/dist/command-table/table.js';
 import { sleep } from '../support/cluster.mjs';
 import { MockChain, MockEndpoint } from '../support/mock-rpc.mjs';
 import { closeLogins, refuseLogins, silenceLogins } from './firewall.mjs';
@@ -14,6 +14,7 @@ import { childOf, OWN_ADDRESS, until } from './hosts.mjs';
 import { CASES } from './operation-cases.mjs';
 import { NAMES, Twin } from './twin.mjs';
 
+const OPERATIONS = TABLE.filter(({ where }) => where !== undefined).map(({ name }) => name);
 const FILE = ['-f', 'cluster.yaml', '--yes'];
 /** sshd hands each command line to bash, so no start of the program escapes this log. */
 const BASHRC = 'printf "%s\\n" "$BASH_EXECUTION_STRING" >>/var/log/commands\n';
@@ -21,7 +22,7 @@ const BASHRC = 'printf "%s\\n" "$BASH_EXECUTION_STRING" >>/var/log/commands\n';
 const READ_MS = 3000;
 
 export async function operations({ hosts, state, archive }) {
-  const untried = Object.keys(TABLE).filter((name) => !CASES.some(({ run }) => `${run} `.startsWith(`${name} `)));
+  const untried = OPERATIONS.filter((name) => !CASES.some(({ run }) => `${run} `.startsWith(`${name} `)));
   deepEqual(untried, [], 'each operation has a case');
   const { privateKey } = generateKeyPairSync('ed25519');
   const keyFile = join(state, 'main.key');
@@ -42,7 +43,7 @@ export async function operations({ hosts, state, archive }) {
   for (const machine of twins[1].machines) writeFileSync(hosts.path(machine, 'root/.bashrc'), BASHRC);
   let stores = await sameStores(twins, { leaves: { epoch: 1 } });
   for (const each of CASES) stores = await play(each, { twins, chain, stores });
-  console.log(`    ${CASES.length} cases of ${Object.keys(TABLE).length} operations`);
+  console.log(`    ${CASES.length} cases of ${OPERATIONS.length} operations`);
   await timePause(twins[1]);
   for (const { node, machines } of twins) {
     await node.stop();

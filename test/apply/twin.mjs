@@ -137,7 +137,7 @@ export class Twin {
   }
 
   async #meaning(home) {
-    const { epoch, marks, chainRecords, lives, changes } = foldRecords((await readStore(join(home, 'store'))).records);
+    const { epoch, marks, chainRecords, resets, changes } = foldRecords((await readStore(join(home, 'store'))).records);
     const { keys } = await listKeys({ home, ...(await loadUsableConfig(home)), onKeyless: () => {} });
     const meaning = {
       epoch: epoch.number,
@@ -150,7 +150,7 @@ export class Twin {
         hold: record?.hold,
         floor: stepOf(record?.resumed),
         fileFloor: stepOf(record?.fileFloor),
-        resetNumber: lives?.get(chainId)?.life ?? 0,
+        resetNumber: resets?.get(chainId)?.resetNumber ?? 0,
         key: this.#number(publicKeyForms(groupKey).address),
         sharesOf,
         hasSeed: waysOut.cometbft === 'yes',

@@ -171,7 +171,7 @@ function lead() {
     for (const [chainId, node] of nodes.map((each) => each.split('=')))
       createNodeDialer(
         { address: node, chainId, identityKeySeed: fixed(32), backend },
-        { clock: systemClock, logger: silentLogger, randomBytes },
+        { clock: systemClock, logger: silentLogger },
       ).start();
   });
 }

@@ -5,7 +5,6 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { loadFrost } from '@quorumsign/frost';
 import { dealKey, loadConfig, readCurrentEpoch } from '@quorumsign/home';
 import { shareSetFolder, writeShare } from '@quorumsign/home/keystore';
 import { Cluster, HEIGHT_JUMP_MAX, program, sleep } from '../support/cluster.mjs';
@@ -52,9 +51,8 @@ async function dealKeys(cluster, chains) {
   const { members, threshold, epoch } = await readCurrentEpoch(home, await loadConfig(home));
   const identifiers = members.map(({ identifier }) => identifier);
   const plan = { keyFile: undefined, threshold, identifiers, epoch: epoch.number };
-  const frost = await loadFrost();
   for (const { chainId } of chains) {
-    const { group, shares } = await dealKey(plan, frost, { randomBytes });
+    const { group, shares } = await dealKey({ randomBytes }, plan);
     const written = members.map(({ name, identifier }) => {
       const directory = shareSetFolder(join(cluster.home(name), 'shares'), epoch);
       const share = shares.find((each) => each.identifier === identifier);

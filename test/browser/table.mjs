@@ -74,7 +74,7 @@ export async function lookAtTable(browser, { widths, picture }) {
   return problems;
 }
 
-/** @returns {Record<string, [headline: string, status: import('@quorumsign/daemon/status').ConsoleStatus]>} */
+/** @returns {Record<string, [headline: string, status: import('@quorumsign/daemon/status').StatusJson]>} */
 function badDays() {
   const fleet = fleetStatus(9, { isBadDay: true });
   const [good, lost] = [fleet.chains.slice(0, 2), fleet.chains[8]];
@@ -90,7 +90,7 @@ function badDays() {
     ],
     jailed: ['JAILED', day({ state: 'jailed', jailedUntil: '2030-01-01T12:00:00Z' }, 'o')],
     tombstoned: ['TOMBSTONED', day({ state: 'tombstoned', moniker: `<img src=x>${'W'.repeat(60)}` }, 'o')],
-    upgrade: ['chain-8 has stopped', day({ upgrade: { name: 'v2', height: String(lost.mark.height) } }, 's')],
+    upgrade: ['chain-8 has stopped', day({ upgrade: { name: 'v2', height: lost.height } }, 's')],
     'no-quorum': ['CANNOT SIGN', { ...day({}, 'm'), ready: false, peers }],
   };
 }

@@ -6,7 +6,7 @@ import { Net, SENTRIES } from '../support/chain/net.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { judge } from '../support/chain/outcome.mjs';
 import { Cluster, HEIGHT_JUMP } from '../support/cluster.mjs';
-import { NothingMoves, patiently } from '../support/patience.mjs';
+import { patiently } from '../support/patience.mjs';
 
 const NODE = 'CometBFT 0.38.25';
 /** First height that is checked. Earlier blocks may lack a validator that joined late. */
@@ -77,8 +77,7 @@ export async function playWithCometBft({ say, show }) {
     let found = 0;
     const isAbove = async () => {
       found = await net.height();
-      if (net.ended.length > 0)
-        throw new NothingMoves(`expected height ${height + 1}, found that ${net.ended.join(', ')}`);
+      if (net.ended.length > 0) throw new Error(`expected height ${height + 1}, found that ${net.ended.join(', ')}`);
       return found > height;
     };
     await patiently(isAbove, {

@@ -24,7 +24,7 @@ try {
 } catch (error) {
   // An expected problem is shown as a message only. A bug in this program (a TypeError and the
   // like) also needs its stack.
-  if (!(error instanceof Error) || !['Error', 'NothingMoves'].includes(error.name)) throw error;
+  if (!(error instanceof Error) || !['Error', 'Problem'].includes(error.name)) throw error;
   console.log(`\n* the demo ends here: ${error.message}`);
   process.exitCode = 1;
 }
@@ -37,7 +37,7 @@ async function becomeTheCommand() {
 }
 
 async function playOnChain() {
-  const { createView } = await import('../../packages/cli/dist/demo/view.js');
+  const { createView } = await import('../../packages/cli/dist/demo/play.js');
   const { playWithCometBft } = await import('./cometbft.mjs');
   return await playWithCometBft(createView(process.stdout, process.stdout.isTTY && !flags.includes('--plain')));
 }

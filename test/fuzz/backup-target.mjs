@@ -3,10 +3,8 @@
 
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
-import { NewerFormatError, Problem } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { packArchive, unpackArchive } from '../../packages/home/dist/backup/archive.js';
-import { BackupError } from '../../packages/home/dist/backup/errors.js';
 import { checkShares } from '../../packages/home/dist/backup/open.js';
 import { takeSnapshot } from '../../packages/home/dist/backup/snapshot.js';
 import { CANARY } from './cluster.mjs';
@@ -20,11 +18,11 @@ const { parse: parseYaml } = requireOfHome('yaml');
 const PATHS = ['../x', '/x', 'tls/../../x', 'tls//x', 'tls/x', 'store/x', 'Store/x', '.profile', 'shares/x.json'];
 /** A path that leaves the home, brings a store, or gives settings to another program. */
 const FORBIDDEN = /^[/.]|(^|\/)\.\.(\/|$)|^store(\/|$)/i;
-const STANDING = {
+const RECORD = {
   chainId: CANARY,
-  life: 1,
+  resetNumber: 1,
   resetMs: 1,
-  earlier: [{ life: 0, height: 9n }],
+  earlier: [{ resetNumber: 0, height: 9n }],
   hold: 'operator',
   number: 1,
 };
@@ -34,7 +32,7 @@ export async function runBackup(target, cluster, goesOn) {
   const snapshot = await takeSnapshot(
     home,
     async () => ({ number: 1, name: '' }),
-    async () => [STANDING],
+    async () => [RECORD],
   );
   // The shares of the other chains would only make each case slower.
   const files = new Map([...snapshot.files].filter(([path]) => !path.includes('fuzz-')));
@@ -42,7 +40,7 @@ export async function runBackup(target, cluster, goesOn) {
   const entries = (await unpackTar(honest)).filter(({ header }) => header.type === 'file');
   const frost = await loadFrost();
   while (goesOn()) {
-    await target.read([BackupError, Problem, NewerFormatError], async (random) => {
+    await target.read(['backup', 'command', 'NEWER_RELEASE'], async (random) => {
       const bytes = random.chance(0.2) ? mutateBytes(random, honest) : await altered(random, entries);
       const archive = await unpackArchive('the archive', bytes);
       for (const path of archive.files.keys()) assert.doesNotMatch(path, FORBIDDEN);

@@ -1,9 +1,8 @@
 // Gives altered answers of a mock chain to our readers of RPC answers, in this process and without a
-// socket. A reader may throw only EndpointError, and may report only precommits that the key has signed.
+// socket. A reader may throw only `RPC_FAILED`, and may report only precommits that the key has signed.
 
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, verify } from 'node:crypto';
-import { EndpointError } from '../../packages/daemon/dist/chain-watch/problem.js';
 import { EndpointReader } from '../../packages/daemon/dist/chain-watch/rpc/endpoint-reader.js';
 import { resultOf } from '../../packages/daemon/dist/chain-watch/rpc/response.js';
 import { ValidatorKeys } from '../../packages/daemon/dist/chain-watch/validator-keys.js';
@@ -31,7 +30,7 @@ export async function runRpc(target, goesOn) {
   const keys = new ValidatorKeys(chain.chainId, [chain.publicKey]);
   while (goesOn()) {
     for (let left = CASES_A_TURN; left > 0; left--)
-      await target.read([EndpointError], (random) => oneCase(random, { chain, keys, publicKey }));
+      await target.read(['RPC_FAILED'], (random) => oneCase(random, { chain, keys, publicKey }));
     await target.pause();
   }
 }

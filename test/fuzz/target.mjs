@@ -1,5 +1,6 @@
 // What all targets share: numbered cases, counts of their outcomes, and a list of problems.
 
+import { isProblem } from '@quorumsign/base';
 import { sleep } from '../support/cluster.mjs';
 import { Random } from './random.mjs';
 
@@ -33,14 +34,14 @@ export class Target {
     return { number, random: new Random(this.seed, this.name, number), height: this.#height };
   }
 
-  /** Runs a case of a reader in this process. @param refusals - the classes of error that it may throw */
+  /** Runs a case of a reader in this process. @param refusals - the codes or subjects of the problems that it may throw */
   async read(refusals, run) {
     const { number, random } = this.next();
     try {
       await run(random);
       this.count('answer');
     } catch (error) {
-      if (refusals.some((each) => error instanceof each)) this.count('refusal');
+      if (isProblem(error, ...refusals)) this.count('refusal');
       else this.blame(number, error.stack);
     }
   }

@@ -156,7 +156,7 @@ class Trial {
       admin(this.cluster, name, 'apply', { change }).then(
         () => this.#confirmed.add(name),
         (error) => {
-          if (error.name !== 'ConsoleError') throw error;
+          if (error.subject !== 'socket') throw error;
         },
       );
     await Promise.all(names.map(apply));

@@ -123,7 +123,7 @@ function play(phases) {
       const count = (letter, text = all.toLowerCase()) => text.split(letter).length - 1;
       const chain = {
         ...base,
-        mark: { ...base.mark, height: BigInt(signed) },
+        height: String(signed),
         nodes: [{ ...base.nodes[0], connected: cause !== 'no-node' }],
         pause: phase.pause,
         refusals: phase.refusals,

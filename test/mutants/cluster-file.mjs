@@ -61,7 +61,7 @@ const CLUSTER_FILE = [
     ['a home that lacks a key stays while it is needed', 'hasWholeQuorum(seen)', 'true'],
   ],
   [
-    'cli/src/cluster-file/plan/other-keys',
+    'cli/src/cluster-file/plan/keys',
     'plan',
     ['another key of a held chain fails', '=> !pause', '=> true'],
     ['another key of an inactive validator fails', 'onChain?.active !== false', 'true'],
@@ -71,7 +71,7 @@ const CLUSTER_FILE = [
     'plan',
     ['a split needs all ready', '!status?.ready', '!status'],
     ['a split needs all connected', 'missing !== undefined', 'false'],
-    ['a peer that has just gone does not count', 'peer.name === name && peer.connected', 'true'],
+    ['a peer that has just gone does not count', 'isLinked(status, name)', 'true'],
     ['a start counts chains with keyOf', '(keyOf || keys', '(keys'],
   ],
   [
@@ -88,7 +88,7 @@ const CLUSTER_FILE = [
     ['a backup counts only with the current content', ' && content === backup', ''],
   ],
   [
-    'cli/src/cluster-file/plan/turns',
+    'cli/src/cluster-file/plan/quorum',
     'plan',
     ['a turn is of one member', 'names[turn % names.length] !== name', 'false'],
     ['a late look allows no stop', '>= LOOK_SECONDS', '>= TURN_SECONDS'],
@@ -98,7 +98,7 @@ const CLUSTER_FILE = [
     'plan',
     ['a member that is left out stays', '!leavers(wanted).includes(each)', 'false'],
     ['t members keep their homes', '- renew.length <', '<'],
-    ['a member that runs is not renewed', 'peer.name === name && peer.connected', 'false'],
+    ['a member that runs is not renewed', 'isLinked(status, name)', 'false'],
     ['a newcomer gets floor and standby', '    floor,\n    standBy,\n', ''],
   ],
   [
@@ -146,11 +146,11 @@ const CLUSTER_FILE = [
     ['old backups wait for every member', 'unsettled !== undefined', 'false'],
   ],
   [
-    'cli/src/cluster-file/recover/plan/testimony',
+    'cli/src/cluster-file/recover/plan/backed-up-records',
     'recover-testimony',
     ['a backup testifies to a pause', 'hold !== undefined || ', ''],
     ['an unopened backup holds the chain', ' || unread.length > 0', ''],
-    ['a backup testifies to a reset', 'each.life > life)', 'false)'],
+    ['a backup testifies to a reset', 'each.resetNumber > resetNumber)', 'false)'],
   ],
   [
     'cli/src/cluster-file/apply/deliveries',
@@ -159,13 +159,9 @@ const CLUSTER_FILE = [
     ['all have a delivery before one accepts', 'delivery === undefined || ', ''],
     ['a proposal is compared with the file', 'isWantedChange(wanted, change, proposed)', 'true'],
   ],
+  ['cli/src/cluster-file/operations/run', 'approvals', ['an operation needs an approval', '!row.asksItself', 'false']],
   [
-    'cli/src/cluster-file/commands/forward',
-    'approvals',
-    ['a forwarded command needs an approval', '!row.asksItself', 'false'],
-  ],
-  [
-    'cli/src/cluster-file/commands/keys',
+    'cli/src/cluster-file/operations/keys',
     'approvals',
     ['a refresh is compared with the file', 'if (!isWantedChange(', 'if (false && !isWantedChange('],
   ],
@@ -189,12 +185,12 @@ const CLUSTER_FILE = [
     ['no delivery replaces one that is owed', 'assertNothingOwed(session);', ''],
   ],
   [
-    'cli/src/cluster-file/commands/keys',
+    'cli/src/cluster-file/operations/keys',
     'mishaps',
     ['no refresh leaves a delivery behind', 'assertNothingOwed(session);', ''],
   ],
   [
-    'cli/src/cluster-file/commands/holds',
+    'cli/src/cluster-file/operations/holds',
     'mishaps',
     ['a lost resume is looked into', 'if (isUnclear(answer)) await', 'if (false) await'],
   ],
@@ -204,7 +200,7 @@ const CLUSTER_FILE = [
     ['a request that has begun is not sent again', "end.stage !== 'begun' && ", ''],
   ],
   [
-    'cli/src/cluster-file/commands/next-key',
+    'cli/src/cluster-file/operations/next-key',
     'mishaps',
     ['a key that has signed needs a hold', 'held.includes(chainId)', 'true'],
   ],
@@ -220,14 +216,18 @@ const CLUSTER_FILE = [
     ['a cosigner that cannot start is not stopped', 'if (isLost(machine))', 'if (false)'],
   ],
   [
-    'cli/src/cluster-file/commands/leave',
+    'cli/src/cluster-file/operations/leave',
     'way-out',
     ['no key leaves without a pause', 'await pausedMark(session, chainId)', 'undefined'],
   ],
-  ['cli/src/cluster-file/commands/reset', 'commands', ['a reset stops no needed cosigner', 'verdict.may ?', 'true ?']],
+  [
+    'cli/src/cluster-file/operations/reset',
+    'commands',
+    ['a reset stops no needed cosigner', 'verdict.may ?', 'true ?'],
+  ],
   ['cli/src/cluster-file/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside])]', '])]']],
   [
-    'daemon/src/channel/serve',
+    'cli/src/channel/serve',
     'channel',
     ['a closed channel cancels', ".on('end', loseCaller)", ''],
     ['a silent channel cancels', 'unanswered++', 'unanswered'],
@@ -236,10 +236,10 @@ const CLUSTER_FILE = [
   [
     'daemon/src/apply/running',
     'mishaps',
-    ['a pending restart holds back no reload', 'await reload(stringify(reloadable))', 'undefined'],
+    ['a pending restart holds back no reload', 'await reload(renderSettings(reloadable, APPLY_HEAD))', 'undefined'],
   ],
   [
-    'cli/src/cluster-file/commands/pause-homes',
+    'cli/src/cluster-file/operations/pause-homes',
     'pause-homes',
     ['a pause needs t homes', 'stored.length < epoch.threshold', 'false'],
     ['paused homes are of the newest epoch', 'isSameEpoch(machine.epoch, epoch)', 'true'],
@@ -247,6 +247,16 @@ const CLUSTER_FILE = [
     ['a refusal is no pause', '!isUnconfirmed(answer)', 'false'],
     ['a pause is on the disk', '!held.includes(chainId)', 'false'],
     ['a pause prints the highest state', 'compareHrs(b, a)', 'compareHrs(a, b)'],
+  ],
+];
+
+const NEW_HOMES = [
+  [
+    'home/src/create/new-home',
+    'new-home',
+    ['holds a key without a granted floor', 'standBy: !isNew', 'standBy: false'],
+    ['holds a key that was to be generated, and is there', ' && !present.includes(chainId)', ''],
+    ['has the granted floor', 'granted ?? {', '{'],
   ],
 ];
 
@@ -278,7 +288,7 @@ const BACKUPS = [
 
 const STOPS = [
   [
-    'daemon/src/status/witness',
+    'daemon/src/status/member-view',
     'may-stop',
     ['has the key', 'if (!chain?.address)', 'if (!chain)'],
     ['does not hold the chain', 'if (chain.pause)', 'if (false)'],
@@ -308,6 +318,7 @@ function mutantsOf(groups, title, tests) {
 
 export const CLUSTER_FILE_MUTANTS = [
   ...mutantsOf(CLUSTER_FILE, 'cluster file:', 'cli/test/cluster-file'),
+  ...mutantsOf(NEW_HOMES, 'a first store', 'home/test'),
   ...mutantsOf(STOPS, 'a stand-in', 'cli/test/cluster-file'),
   ...mutantsOf(BACKUPS, 'a backup counts only if', 'daemon/test'),
 ];

@@ -5,14 +5,19 @@ const NAMES = ['alpha', 'beta', 'gamma'];
 /**
  * On a bad day `chain-5` misses blocks, and the chains from `chain-8` on have lost their nodes.
  *
- * @returns {import('@quorumsign/daemon/status').ConsoleStatus}
+ * @returns {import('@quorumsign/daemon/status').StatusJson}
  */
 export function fleetStatus(count, { isBadDay = false, cosigner = 'alpha' } = {}) {
   const chains = Array.from({ length: count }, (_, at) => chainOf(at, isBadDay));
   return {
-    ...{ cluster: 'fleet', cosigner, version: '1.2.3', ready: true, leader: 'alpha', term: 1n },
+    ...{ cluster: 'fleet', cosigner, version: '1.2.3', ready: true, unready: null, leader: 'alpha', term: 1 },
     ...{ role: cosigner === 'alpha' ? 'leader' : 'follower', threshold: 2, safetyMargin: 0, epoch: 1 },
-    peers: NAMES.filter((name) => name !== cosigner).map((name) => ({ name, connected: true, rttMs: 1 })),
+    peers: NAMES.filter((name) => name !== cosigner).map((name) => ({
+      name,
+      connected: true,
+      rttMs: 1,
+      fenced: false,
+    })),
     chains,
     warnings: chains.flatMap(({ chainId, silence }) =>
       silence === undefined
@@ -27,11 +32,14 @@ function chainOf(at, isBadDay) {
   const [chainId, address, height] = [`chain-${at}`, `tcp://node-${at}.example:26659`, 20_000_000 + 1234 * at];
   const [isLost, missed] = [isBadDay && at >= 8, isBadDay && at === 5 ? 4 : 0];
   const lastFailure = { cause: 'refused', error: `CONNECT_FAILED: nothing accepts at ${address}`, ageMs: 1000 * at };
-  const text = `No new signature for ${20 + at} s. No cosigner is connected with ${address}. See whether it runs`;
+  const text = `No new signature for ${20 + at} s. No cosigner is connected with ${address}`;
   return {
     chainId,
-    publicKey: new Uint8Array(32).fill(at),
-    mark: { height: BigInt(height), round: 0, step: 'precommit' },
+    publicKey: Buffer.alloc(32, at).toString('base64'),
+    address: Buffer.alloc(20, at).toString('hex').toUpperCase(),
+    height: String(height),
+    round: 0,
+    step: 'precommit',
     nonces: 8,
     nodes: [{ address, connected: !isLost, standby: false, lastFailure: isLost ? lastFailure : undefined }],
     silence: isLost ? { chainId, cause: 'no-node', sinceMs: 0, text } : undefined,

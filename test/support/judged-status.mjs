@@ -1,39 +1,38 @@
 // Gives a status that is made up the findings of the real table of checks.
 
 import { checkRunning, runningFacts, warningsOf } from '@quorumsign/daemon';
-import { renderStatus } from '@quorumsign/daemon/status';
 
-/** @typedef {import('@quorumsign/daemon/status').ConsoleStatus} ConsoleStatus */
+/** @typedef {import('@quorumsign/daemon/status').StatusJson} StatusJson */
 /** @typedef {Parameters<typeof runningFacts>[0]} Given */
 
-/** The answers of connected peers that see the same. @param {ConsoleStatus} status */
+/** The answers of connected peers that see the same. @param {StatusJson} status */
 export function agreeing(status) {
   return status.peers.map(({ name, connected }) => ({
     name,
-    status: connected ? renderStatus({ ...status, cosigner: name, role: 'follower' }) : undefined,
+    status: connected ? { ...status, cosigner: name, role: 'follower' } : undefined,
   }));
 }
 
-/** @returns {(status: ConsoleStatus, more?: Partial<Given>) => ConsoleStatus} it remembers, as a cosigner does */
+/** @returns {(status: StatusJson, more?: Partial<Given>) => StatusJson} it remembers, as a cosigner does */
 export function createJudge() {
   /** @type {Partial<Given>} */
   let kept = {};
   return (status, more = {}) => {
-    const facts = runningFacts({ own: renderStatus(status), others: agreeing(status), nowMs: 0, ...kept, ...more });
+    const facts = runningFacts({ own: status, others: agreeing(status), nowMs: 0, ...kept, ...more });
     kept = { memory: facts.memory };
     const findings = checkRunning(facts);
     return { ...status, findings, warnings: warningsOf(findings) };
   };
 }
 
-/** The findings of a state that has lasted a minute. @param {ConsoleStatus} status @param {Partial<Given>} [more] */
+/** The findings of a state that has lasted a minute. @param {StatusJson} status @param {Partial<Given>} [more] */
 export function judged(status, more = {}) {
   const judge = createJudge();
   judge(status, { ...more, nowMs: (more.nowMs ?? 0) - 60_000 });
   return judge(status, more);
 }
 
-/** @type {NonNullable<ConsoleStatus['chains'][number]['validator']>} */
+/** @type {NonNullable<StatusJson['chains'][number]['validator']>} */
 export const ACTIVE = {
   height: '100',
   valcons: 'cosmosvalcons1rkezzmp0u30edargvmwafr3gm3ue3r64example',

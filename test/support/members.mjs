@@ -74,7 +74,7 @@ export async function prepareRefresh(cluster) {
  * Sends what `members COMMAND` sends, without the half second that the program needs to start.
  *
  * @returns {Promise<any>} the answer
- * @throws Error if the cosigner refuses; ConsoleError if it does not answer
+ * @throws Error if the cosigner refuses; Problem `socket` if it does not answer
  */
 export async function admin(cluster, name, command, body = {}) {
   const answer = await adminRequest(join(cluster.home(name), 'admin.sock'), {

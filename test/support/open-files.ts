@@ -14,6 +14,8 @@ const DESCRIPTORS = '/proc/self/fd';
 const CLOSE_MS_MAX = 10_000;
 
 const temporary = `${realpathSync(tmpdir())}/`;
+/** It may lie in the temporary directory too. Node leaves modules open if a thread is ended while it loads them. */
+const checkout = `${realpathSync(new URL('../..', import.meta.url))}/`;
 const before = new Set(openFiles());
 
 afterAll(() =>
@@ -27,7 +29,7 @@ function openFiles(): string[] {
   return (existsSync(DESCRIPTORS) ? readdirSync(DESCRIPTORS) : []).flatMap((descriptor) => {
     try {
       const path = readlinkSync(`${DESCRIPTORS}/${descriptor}`).replace(/ \(deleted\)$/, '');
-      return path.startsWith(temporary) ? path : [];
+      return path.startsWith(temporary) && !path.startsWith(checkout) ? path : [];
     } catch {
       return []; // It was closed after the listing.
     }

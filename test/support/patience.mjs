@@ -1,3 +1,3 @@
 // The tests wait as the demo does.
 
-export { isBusy, NothingMoves, patiently, sleep } from '../../packages/cli/dist/demo/patience.js';
+export { isBusy, patiently, sleep } from '../../packages/cli/dist/demo/patience.js';

@@ -3,52 +3,31 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { needsLine } from './needs.mjs';
 
-/**
- * @typedef {import('commander').Command} Command
- * @typedef {{ command: string, file: string, index: number }} Action - the command's handler is
- *   given in the `index`th call of `.action()` in this source file
- */
+/** @typedef {import('commander').Command} Command */
 
-/**
- * @param {import('./checkout.mjs').Checkout} checkout
- * @returns {Promise<{ lines: string[], actions: Action[] }>}
- */
+/** @param {import('./checkout.mjs').Checkout} checkout @returns {Promise<string[]>} */
 export async function commandLines(checkout) {
   const lines = [];
-  const actions = [];
-  for (const { folder, source } of checkout.programs) {
-    const { program, places } = await catchProgram(checkout, folder, source);
-    for (const command of commandsOf(program)) {
-      lines.push(...linesOf(command));
-      if (places.has(command)) actions.push({ command: nameOf(command), ...places.get(command) });
-    }
-  }
+  for (const { folder, source } of checkout.programs)
+    lines.push(...commandsOf(await catchProgram(checkout, folder, source)).flatMap(linesOf));
   for (const file of ['cli', 'home', 'daemon'].flatMap((name) => checkout.sources(`packages/${name}/src`)))
     for (const [, name] of readFileSync(file, 'utf8').matchAll(/\benvironment\.([A-Z][A-Z_]+)/g))
       lines.push(`environment ${name}`);
-  for (const [name, code] of Object.entries(await checkout.load(checkout.path('packages/cli/dist/exit-code.js'))))
+  for (const [name, code] of Object.entries(await checkout.load(checkout.path('packages/base/dist/exit-code.js'))))
     lines.push(`exit-code ${code} ${name}`);
-  return { lines, actions };
+  return lines;
 }
 
 /** @param {import('./checkout.mjs').Checkout} checkout @param {string} folder @param {string} source */
 async function catchProgram(checkout, folder, source) {
   const { prototype } = checkout.library(folder, 'commander').Command;
-  const { parse, parseAsync, action } = prototype;
-  /** @type {Map<Command, Omit<Action, 'command'>>} */
-  const places = new Map();
+  const { parse, parseAsync } = prototype;
   const caught = new Error('the program has begun to parse');
   /** @type {Command | undefined} */
   let program;
   Object.assign(prototype, {
-    /** @this {Command} @param {unknown} handler */
-    action(handler) {
-      places.set(this, placeOfCaller());
-      return action.call(this, handler);
-    },
     /** @this {Command} */
     parse() {
       program = this;
@@ -67,22 +46,10 @@ async function catchProgram(checkout, folder, source) {
   } catch (error) {
     if (error !== caught) throw error;
   } finally {
-    Object.assign(prototype, { parse, parseAsync, action });
+    Object.assign(prototype, { parse, parseAsync });
   }
   if (program === undefined) throw new Error(`The program of ${folder} parses no command line.`);
-  return { program, places };
-}
-
-/** @returns {Omit<Action, 'command'>} */
-function placeOfCaller() {
-  const frame = new Error().stack.split('\n')[3];
-  const [, url, line] = /(file:\/\/.+):(\d+):\d+\)?$/.exec(frame);
-  const built = fileURLToPath(url);
-  const before = readFileSync(built, 'utf8')
-    .split('\n')
-    .slice(0, Number(line) - 1);
-  const index = before.join('\n').split('.action(').length - 1;
-  return { file: built.replace(/^(.*)\/dist\/(.*)\.js$/, '$1/src/$2.ts'), index };
+  return program;
 }
 
 /** @param {Command} command @returns {Command[]} */

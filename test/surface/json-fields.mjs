@@ -22,23 +22,19 @@ const KINDS = Object.entries({
 /**
  * @param {import('./checkout.mjs').Checkout} checkout
  * @param {Project} project
- * @param {readonly import('./command-lines.mjs').Action[]} actions
  * @returns {string[]}
  */
-export function jsonLines(checkout, project, actions) {
+export function jsonLines(checkout, project) {
   const { program, checker } = project;
-  const handlers = actions.map(({ command, file, index }) => {
-    const names = nodesIn(program.getSourceFile(file)).filter(
-      (node) => node.parent?.kind === SyntaxKind.PropertyAccessExpression && isWord(node, 'action'),
-    );
-    // The call's last child is its argument. The rest of the chain may define other commands.
-    return { command, node: childrenOf(names.sort((a, b) => a.pos - b.pos)[index].parent.parent).at(-1) };
-  });
+  const handlers = checkout
+    .sources('packages/cli/src/command-table')
+    .flatMap((file) => nodesIn(program.getSourceFile(file)).filter(isRow))
+    .flatMap((row) => handlersOf(project, row));
   for (const { command, source } of checkout.programs)
     if (command !== 'quorumsign') handlers.push({ command, node: program.getSourceFile(source) });
   const answersFrom = answerFinder(project);
   const monitored = checker.getSymbolAtLocation(
-    program.getSourceFile(checkout.path('packages/daemon/dist/status/status.d.ts')),
+    program.getSourceFile(checkout.path('packages/daemon/dist/status/status-schema.d.ts')),
   );
   const status = checker.getMemberInModuleExports(monitored, 'StatusJson');
   /** @param {string} subject */
@@ -53,6 +49,33 @@ export function jsonLines(checkout, project, actions) {
     ...statusLines('json GET /status '),
     ...(passesOn ? statusLines('json quorumsign status ') : []),
   ];
+}
+
+/** `command({ … })` or `operation({ … })`. @param {Node} node */
+function isRow(node) {
+  return (
+    node.kind === SyntaxKind.CallExpression &&
+    ['command', 'operation'].some((word) => isWord(childrenOf(node)[0], word))
+  );
+}
+
+/** Its own, and that of `withFile`. @param {Project} project @param {Node} row */
+function handlersOf(project, row) {
+  const [, name] = /\bname: '([^']+)'/.exec(row.getText());
+  // `handler: async () => (await import(…)).NAME`
+  const loaded = nodesIn(row)
+    .filter((node) => node.parent?.kind === SyntaxKind.PropertyAssignment && isWord(node, 'handler'))
+    .map((key) => childrenOf(childrenOf(key.parent).at(-1)).at(-1));
+  return functionsOf(project, loaded).map((node) => ({ command: `quorumsign ${name}`, node }));
+}
+
+/** By its type, a function is also found behind `await import`. @param {Project} project @param {Node[]} names */
+function functionsOf({ checker }, names) {
+  return checker
+    .getTypeAtLocation(names)
+    .flatMap((type) => type?.getSymbol()?.declarations ?? [])
+    .filter(({ kind, path }) => kind === SyntaxKind.FunctionDeclaration && !path.endsWith('.d.ts'))
+    .map((each) => each.resolve());
 }
 
 /** @param {Project} project @returns {(handler: Node) => Type[]} */
@@ -70,22 +93,20 @@ function answerFinder(project) {
 }
 
 /** @param {Project} project @param {Node} body @returns {{ answers: Type[], calls: Node[] }} */
-function readFunction({ checker }, body) {
+function readFunction(project, body) {
   const nodes = nodesIn(body);
   const calls = nodes.filter((node) => node.kind === SyntaxKind.CallExpression).map(childrenOf);
-  // `printAnswer(…, { json: VALUE })`, or `JSON.stringify(VALUE)` in a function that asks for the form.
+  // `{ json: VALUE }`, or `JSON.stringify(VALUE)` in a function that asks for the form.
   const printed = nodes
     .filter((node) => node.parent?.kind === SyntaxKind.PropertyAssignment && isWord(node, 'json'))
     .map((name) => childrenOf(name.parent).at(-1));
   if (body.kind === SyntaxKind.FunctionDeclaration && body.getText().includes("output === 'json'"))
     printed.push(...calls.filter(([callee]) => callee.getText() === 'JSON.stringify').map(([, value]) => value));
-  const callees = calls.map(([callee]) => callee).filter((callee) => callee.kind === SyntaxKind.Identifier);
-  // By its type, a function is also found behind `onDemand`.
-  const declarations = checker
-    .getTypeAtLocation(callees)
-    .flatMap((type) => type?.getSymbol()?.declarations ?? [])
-    .filter(({ kind, path }) => kind === SyntaxKind.FunctionDeclaration && !path.endsWith('.d.ts'));
-  return { answers: checker.getTypeAtLocation(printed), calls: declarations.map((each) => each.resolve()) };
+  // `completion` builds the whole tree, and runs no other command.
+  const callees = calls
+    .map(([callee]) => callee)
+    .filter((callee) => callee.kind === SyntaxKind.Identifier && !isWord(callee, 'build'));
+  return { answers: project.checker.getTypeAtLocation(printed), calls: functionsOf(project, callees) };
 }
 
 /** @param {Project} project @param {string} path @param {Type} type @returns {string[]} */

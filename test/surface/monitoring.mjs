@@ -9,8 +9,8 @@ export async function monitoringLines(checkout) {
   const found = (text, pattern) => [...(text ?? '').matchAll(pattern)].map((match) => match.slice(1).join(' '));
   const admin = [
     ...found(checkout.read('packages/daemon/src/admin/admin-server.ts'), /method === '(\w+)' && url === '(\/[^']*)'/g),
-    // Further routes are the keys of objects. The first releases have them in the command.
-    ...['packages/cli/src/commands', 'packages/daemon/src/admin']
+    // Further routes are the keys of objects.
+    ...['packages/daemon/src/admin', 'packages/daemon/src/rotation']
       .flatMap((folder) => checkout.sources(folder))
       .flatMap((file) => found(readFileSync(file, 'utf8'), /^ +'(\/[a-z/-]+)': /gm).map((path) => `POST ${path}`)),
   ];

@@ -19,12 +19,11 @@ const SNAPSHOT = fileURLToPath(new URL('snapshot.txt', import.meta.url));
 
 const { values } = parseArgs({ options: { print: { type: 'boolean' } } });
 const checkout = new Checkout(fileURLToPath(new URL('../..', import.meta.url)));
-const { lines: commands, actions } = await commandLines(checkout);
 const found = [
-  ...commands,
+  ...(await commandLines(checkout)),
   ...(await settingLines(checkout)),
   ...(await monitoringLines(checkout)),
-  ...withTypes(checkout, (project) => jsonLines(checkout, project, actions)),
+  ...withTypes(checkout, (project) => jsonLines(checkout, project)),
 ];
 if (values.print) process.stdout.write(textOf(found));
 else {

@@ -20,7 +20,7 @@ export function withTypes(checkout, read) {
   const folder = mkdtempSync(join(tmpdir(), 'quorumsign-surface-'));
   const api = new API({ cwd: checkout.root });
   try {
-    const status = checkout.path('packages/daemon/dist/status/status.d.ts');
+    const status = checkout.path('packages/daemon/dist/status/status-schema.d.ts');
     const files = [status, ...checkout.programs.map(({ source }) => source)];
     const config = join(folder, 'tsconfig.json');
     const compilerOptions = { composite: false, types: ['node'], typeRoots: [checkout.path('node_modules/@types')] };

@@ -10,7 +10,7 @@ const PURE = [
   'packages/raft-ts/src',
   'packages/core/src',
   'packages/net/src/port-guard',
-  'packages/daemon/src/notify/formats',
+  'packages/daemon/src/notify/formats.ts',
   'packages/relay/src/core',
   'packages/cli/src/cluster-file/plan',
   'packages/cli/src/cluster-file/recover/plan',
@@ -18,11 +18,11 @@ const PURE = [
 ];
 
 const page = readFileSync(new URL('../../docs/internals/architecture.md', import.meta.url), 'utf8');
-const rows = [...page.matchAll(/^\| `([\w-]+)` \|.*\| (.*) \|$/gm)];
+const rows = [...page.matchAll(/^\| `([\w-]+)` \|.*\| ([\d,]+) \| (.*) \|$/gm)];
 const PACKAGES = rows.map(([, name]) => name);
 /** By package: those that it may import. */
 const MAY_IMPORT = new Map(
-  rows.map(([, name, cell], at) => [
+  rows.map(([, name, , cell], at) => [
     name,
     cell === 'all above' ? PACKAGES.slice(0, at) : (cell.match(/(?<=`)[\w-]+(?=`)/g) ?? []),
   ]),
@@ -33,6 +33,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 function sources(folder: string): string[] {
   const path = join(root, folder);
   if (!existsSync(path)) return [];
+  if (path.endsWith('.ts')) return [path];
   return readdirSync(path, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
     .map((file) => join(path, file));
@@ -80,6 +81,12 @@ describe('the cores', () => {
       expect(readFileSync(file, 'utf8'), file).not.toMatch(/randombytes|_random\(|keypair\(/);
     }
   });
+});
+
+it.each(rows.map(([, name, budget]) => [name, budget]))('%s has at most %s lines', (name, budget) => {
+  const written = sources(`packages/${name}/src`).filter((file) => !file.includes('/gen/'));
+  const lines = written.reduce((sum, file) => sum + readFileSync(file, 'utf8').split('\n').length - 1, 0);
+  expect(lines).toBeLessThanOrEqual(Number(budget.replace(',', '')));
 });
 
 describe('the dependencies between packages', () => {
@@ -192,8 +199,6 @@ describe('the core of the cosigner', () => {
     );
     const raft = ['replicated-log.ts: raft.transferLeadership(', 'replicated-log.ts: raft.campaign(true'];
     const leaderTransfer = [
-      'admin-server.ts: options.transferLeadership(',
-      'admin-server.ts: options.transferLeadership()',
       'routes.ts: cosigner.transferLeadership(',
       'cosigner.ts: core.transferLeadership(',
       'epoched-core.ts: core.transferLeadership(',
@@ -243,11 +248,13 @@ describe('a running signer', () => {
   it('does not load the code for cluster.yaml', () => {
     const product = ['home', 'daemon', 'cli', 'core'].flatMap((folder) => sources(`packages/${folder}/src`));
     const isLazy = (file: string) =>
-      /daemon\/src\/(apply|channel)\/|\/cluster-file\/|commands\/cluster\/(?!define|file-here)/.test(file);
+      /daemon\/src\/apply\/|cli\/src\/(channel|cluster-file|commands\/with-file)\/|cluster-create|cluster-of-flags/.test(
+        file,
+      );
     for (const file of product.filter((each) => !isLazy(each))) {
       const text = readFileSync(file, 'utf8').replace(/^import type .*/gm, '');
       for (const [, imported = ''] of text.matchAll(/(?:from|import) '([^']+)'/g)) {
-        expect(imported, file).not.toMatch(/^@quorumsign\/daemon\/(apply|channel)/);
+        expect(imported, file).not.toMatch(/^@quorumsign\/daemon\/apply/);
         expect(imported.startsWith('.') && isLazy(join(file, '..', imported)), `${file}: ${imported}`).toBe(false);
       }
     }

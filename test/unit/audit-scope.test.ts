@@ -41,7 +41,7 @@ describe('the tiers', () => {
     ['makes a share', /\.signShare\(/, first],
     ['moves a mark', /\bmarks\.(move|lower)\(|\.writeMark\(|\bnew Marks\(/, first],
     ['calls a mark stored', /\b(marks|batches)\.persisted\(|\.markPersisted\(/, first],
-    ['stores or voids a mark', /\b(markRecord|livesRecords?|voidingRecord|signer\.lower)\(/, [...first, ...second]],
+    ['stores or voids a mark', /\b(markRecord|resetsRecords?|correctionRecord|signer\.lower)\(/, [...first, ...second]],
     ['replaces a store', /\breplace(Home)?Store\(/, second],
   ])('name every file that %s', (_title, decides, rows) => {
     const deciding = sources.filter((file) => decides.test(textOf(file)));

@@ -61,14 +61,14 @@ it.each([
 it('the commands take no value from frost, keystore or store', () => {
   const taken = takenIn('cli/src').filter(({ from }) => from === '?' || IS_GUARDED.test(from));
   // This file is no command. It maps the classes of all errors to exit codes.
-  expect(taken.filter(({ file, name }) => !(file === 'errors.ts' && name.endsWith('Error')))).toEqual([]);
+  expect(taken).toEqual([]);
 });
 
 it('home and daemon pass on no value of those packages', async () => {
   const guarded = new Set((await exportsOf(GUARDED)).map(([, value]) => value));
   // One level down finds a whole module that is exported under a name.
-  const passed = (await exportsOf(['home/src', 'daemon/src', 'daemon/src/apply', 'daemon/src/channel'])).filter(
-    ([, value]) => [value, ...Object.values(Object(value))].some((each) => guarded.has(each)),
+  const passed = (await exportsOf(['home/src', 'daemon/src', 'daemon/src/apply'])).filter(([, value]) =>
+    [value, ...Object.values(Object(value))].some((each) => guarded.has(each)),
   );
   expect(passed.map(([name]) => name)).toEqual([]);
 });
@@ -76,7 +76,7 @@ it('home and daemon pass on no value of those packages', async () => {
 it('the commands write no file of a home themselves', () => {
   const reads = /^(exists|readFile|readdir|stat)(Sync)?$/;
   const writesPart =
-    /^(\w+HomeStore|write(FreshFolder|HomeKey|NodeIdentity|Retirement|SwitchRecords)|lockHome|raiseFloor)$/;
+    /^(\w+HomeStore|write(FreshFolder|HomeKey|Retirement|SwitchRecords)|makeHome|placeShares|raiseFloor)$/;
   const writers = takenIn('cli/src').filter(({ from, name }) =>
     /^(node:)?fs(\/|$)/.test(from) ? !reads.test(name) : writesPart.test(name),
   );

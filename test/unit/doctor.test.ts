@@ -3,15 +3,16 @@
 import { appendFile, cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CHECKS, createAdminServer } from '@quorumsign/daemon';
-import { type ConsoleStatus, renderStatus } from '@quorumsign/daemon/status';
+import { createAdminServer } from '@quorumsign/daemon';
+import type { StatusJson } from '@quorumsign/daemon/status';
 import { loadConfig } from '@quorumsign/home';
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { run } from '../../packages/cli/src/program.js';
 import { testContext } from '../../packages/cli/test/context.js';
 import { freePort } from '../../packages/cli/test/ports.js';
-import { type Check, findingOf } from '../../packages/daemon/src/checks/check.js';
-import { HealthWatch } from '../../packages/daemon/src/health/health-watch.js';
+import { findingOf } from '../../packages/daemon/src/checks/check.js';
+import { CHECK_FAILED, RUNNING_CHECKS } from '../../packages/daemon/src/checks/table.js';
+import { HealthWatch, type HealthWatchDeps } from '../../packages/daemon/src/health/health-watch.js';
 import { PLAIN, statusOf } from '../../packages/daemon/test/watched-chain.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-doctor-'));
@@ -27,18 +28,17 @@ beforeEach(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-async function doctor(running?: ConsoleStatus): Promise<{ grade: string; code?: string; text: string }[]> {
-  const idle = { transferLeadership: () => undefined, reload: async () => [], allowJump: async () => {} };
-  const commands = { '/cluster': async () => running && { ...renderStatus(running), others: [] } };
+async function doctor(running?: StatusJson): Promise<{ grade: string; code?: string; text: string }[]> {
+  const commands = { '/cluster': async () => running && { ...running, others: [] } };
   const admin =
     running &&
-    (await createAdminServer({ socketPath: join(home, 'admin.sock'), status: () => running, commands, ...idle }));
+    (await createAdminServer({ socketPath: join(home, 'admin.sock'), status: () => running, routes: commands }));
   const context = testContext(folder);
   expect(await run(['doctor', '--home', home, '-o', 'json'], context).finally(() => admin?.stop())).toBe(2);
   return JSON.parse(context.out).findings;
 }
 
-async function watching(checks = CHECKS, chain = PLAIN) {
+async function watching(checks?: HealthWatchDeps['checks'], chain = PLAIN) {
   let nowMs = Date.now();
   let tick = (): void => {};
   const logged: string[] = [];
@@ -90,9 +90,7 @@ it.each([
 });
 
 it('doctor passes on every finding of a running cosigner', async () => {
-  const known = CHECKS.flatMap((check) =>
-    check.needs === 'running' ? findingOf(check, { cause: `<${check.code}>` }) : [],
-  );
+  const known = [...RUNNING_CHECKS, CHECK_FAILED].map((check) => findingOf(check, { cause: `<${check.code}>` }));
   const findings = [
     ...known,
     { code: 'of-a-later-release', severity: 'critical', cause: '<new>', next: '', hides: [] },
@@ -120,17 +118,19 @@ it('a typo in the file is a finding of its own, and the others go on with the ru
 
 it('a check that throws or hangs stops no other', async () => {
   const row = { severity: 'warning', next: 'wait', kind: 'disk' } as const;
-  const ofHome = { ...row, needs: 'home', also: ['watch'] } as const;
+  const ofHome = { ...row, also: ['watch'] } as const;
   const hang = vi.fn(() => new Promise<never>(() => {}));
-  const checks: Check[] = [
+  const homeChecks = [
     { ...ofHome, code: 'hangs', run: hang },
     { ...ofHome, code: 'rejects', run: () => Promise.reject(new Error('EIO')) },
     { ...ofHome, code: 'throws-at-once', run: () => expect.fail('a bug') },
-    { ...row, code: 'throws', needs: 'running', run: () => expect.fail('a bug') },
     { ...ofHome, code: 'works', run: async () => [{ cause: 'full' }] },
-    { ...row, code: 'works-too', needs: 'running', run: () => [{ cause: 'late' }] },
   ];
-  const { until, codes, logged } = await watching(checks);
+  const running = [
+    { ...row, code: 'throws', run: () => expect.fail('a bug') },
+    { ...row, code: 'works-too', run: () => [{ cause: 'late' }] },
+  ];
+  const { until, codes, logged } = await watching({ home: homeChecks, running });
   await until(() =>
     expect([codes(), logged.filter((line) => line.startsWith('full')).length]).toEqual([
       ['hangs?', 'rejects', 'throws-at-once', 'throws?', 'works', 'works-too'],
@@ -143,7 +143,7 @@ it('a check that throws or hangs stops no other', async () => {
 it('two nodes that differ in a digit are two findings', async () => {
   const nodes = ['tcp://10.0.1.9:1', 'tcp://10.0.2.9:1'].map((address) => ({ address, connected: true }));
   const { watch, until, logged } = await watching(
-    CHECKS.filter(({ code }) => code === 'node-silent'),
+    { home: [], running: RUNNING_CHECKS.filter(({ code }) => code === 'node-silent') },
     { ...PLAIN, nodes },
   );
   for (const { address } of nodes) {

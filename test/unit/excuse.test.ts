@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Checker } from '../../packages/cli/src/demo/checker.js';
-import { summaryOf } from '../../packages/cli/src/demo/summary.js';
+import { summaryOf } from '../../packages/cli/src/demo/play.js';
 import { Validator } from '../../packages/cli/src/demo/validator.js';
 // @ts-expect-error: plain JavaScript
 import { excuseWhenPrinted } from '../support/excuse.mjs';

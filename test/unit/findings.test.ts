@@ -1,40 +1,33 @@
 /** The table of checks says one true thing, and `status` and the page begin with it. */
 
 import { CHECKS } from '@quorumsign/daemon';
-import {
-  type ConsoleChain,
-  type ConsoleStatus,
-  createMetrics,
-  renderStatus,
-  viewChain,
-  viewCluster,
-} from '@quorumsign/daemon/status';
+import { type ChainJson, createMetrics, type StatusJson, viewChain, viewCluster } from '@quorumsign/daemon/status';
 import { describe, expect, it } from 'vitest';
-import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
-import { HALT_MS_MAX, UNWITNESSED_MS_MAX } from '../../packages/daemon/src/checks/running/halts.js';
+import { clusterText } from '../../packages/cli/src/commands/status-text.js';
+import { HALT_MS_MAX, ONE_ENDPOINT_MS_MAX } from '../../packages/daemon/src/checks/running/halts.js';
 import { renderStatusPage } from '../../packages/daemon/src/status/status-page.js';
-import { PLAIN, STANDBY, statusOf, watching } from '../../packages/daemon/test/watched-chain.js';
+import { PLAIN, STANDBY, statusOf, UNSIGNED, watching } from '../../packages/daemon/test/watched-chain.js';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { ACTIVE, agreeing, createJudge, judged } from '../support/judged-status.mjs';
 
-const withChains = (...chains: ConsoleChain[]): ConsoleStatus => ({ ...statusOf('alpha', PLAIN), chains });
+const withChains = (...chains: ChainJson[]): StatusJson => ({ ...statusOf('alpha', PLAIN), chains });
 const silent = (cause: string) => ({
   silence: { chainId: 'one', cause, sinceMs: 0, text: 'See whether it is jailed' },
 });
 const NODE_DOWN = { ...silent('no-node'), nodes: [{ address: 'tcp://node:1', connected: false }] };
 const MISSING = watching('smmmmmm').chain();
-const ALONE = { ready: false, peers: ['beta', 'gamma'].map((name) => ({ name, connected: false, rttMs: undefined })) };
-const codesOf = ({ findings = [] }: ConsoleStatus) => findings.flatMap(({ code, hiddenBy }) => (hiddenBy ? [] : code));
+const ALONE = { ready: false, peers: ['beta', 'gamma'].map((name) => ({ name, connected: false, rttMs: null })) };
+const codesOf = ({ findings = [] }: StatusJson) => findings.flatMap(({ code, hiddenBy }) => (hiddenBy ? [] : code));
 
-function shown(given: ConsoleStatus, more: Parameters<typeof judged>[1] = {}) {
+function shown(given: StatusJson, more: Parameters<typeof judged>[1] = {}) {
   const status = judged(given, more);
   const { others = agreeing(status) } = more;
-  const view = viewCluster(renderStatus(status), others);
+  const view = viewCluster(status, others);
   const [text, page] = [clusterText(view, false), renderStatusPage(status, others)];
-  return { status, view, text, page, headline: view.verdict.words, codes: codesOf(status) };
+  return { status, view, text, page, headline: view.headline.words, codes: codesOf(status) };
 }
 
-function refusedAt(height: number): Partial<ConsoleChain> {
+function refusedAt(height: number): Partial<ChainJson> {
   const asked = { height: String(height), round: 0, step: 'prevote' };
   const unsigned = { firstAgeMs: 0, lastAgeMs: 0, nodes: [], outcome: 'refused' as const, reason: 'no', asked };
   return { ...silent('refused'), progress: { quietMs: 0, signed: null, gapMs: null, unsigned } };
@@ -122,15 +115,15 @@ describe('a sick member', () => {
       { name: 'gamma', connected: gamma },
     ];
     const own = { ...withChains({ ...PLAIN, nodes: NODE_DOWN.nodes }), peers: peers(false) };
-    const beta = (gamma: boolean) => [{ name: 'beta', status: renderStatus({ ...own, peers: peers(gamma) }) }];
+    const beta = (gamma: boolean) => [{ name: 'beta', status: { ...own, peers: peers(gamma) } }];
     expect(shown(own, { others: beta(false) }).codes).toContain('no-node');
     expect(shown(own, { others: beta(true) }).codes).not.toContain('no-node');
   });
 });
 
 describe('a floor of one member above the votes', () => {
-  const voting = { ...PLAIN, mark: { height: 70n, round: 0, step: 'precommit' } };
-  const floored = { ...PLAIN, mark: { height: 5000n, round: 2 ** 31 - 1, step: 'precommit' } };
+  const voting = { ...PLAIN, height: '70' };
+  const floored = { ...PLAIN, height: '5000', round: 2 ** 31 - 1 };
   const others = agreeing(withChains(voting));
 
   it('raises an alert on that member and on the others, with the remedy', async () => {
@@ -161,7 +154,7 @@ describe('a floor of one member above the votes', () => {
 });
 
 describe('a halt', () => {
-  function halted({ needsUs = false as boolean | null, height = '100', names = ['a', 'b'] } = {}): ConsoleChain {
+  function halted({ needsUs = false as boolean | null, height = '100', names = ['a', 'b'] } = {}): ChainJson {
     const endpoints = names.map((name) => ({ name, state: 'stale', height }));
     const onChain = MISSING.onChain && { ...MISSING.onChain, endpoints, halt: { height, needsUs } };
     return { ...PLAIN, ...silent('not-asked'), onChain };
@@ -174,8 +167,8 @@ describe('a halt', () => {
 
   it('pages sooner in an upgrade if the only endpoint may be our node', () => {
     const chain = withChains({ ...upgradeAt('100'), onChain: halted({ names: ['a'] }).onChain });
-    expect(shown(chain, { nowMs: UNWITNESSED_MS_MAX - 1 }).codes).toEqual(['upgrade-halt']);
-    expect(shown(chain, { nowMs: UNWITNESSED_MS_MAX }).codes[0]).toBe('no-votes');
+    expect(shown(chain, { nowMs: ONE_ENDPOINT_MS_MAX - 1 }).codes).toEqual(['upgrade-halt']);
+    expect(shown(chain, { nowMs: ONE_ENDPOINT_MS_MAX }).codes[0]).toBe('no-votes');
   });
 
   it('pages nobody for an hour', () => {
@@ -283,8 +276,8 @@ describe('status', () => {
     const { view, headline, text } = shown(fleetStatus(60, { isBadDay: true }));
     expect(headline).toMatch(/^NO VOTES for chain-8: no node is connected\. Likewise chain-9, .* and 46 more$/);
     expect(text.match(/No new signature/g)).toHaveLength(1);
-    expect(viewChain(view, 'chain-9')?.verdict.words).toBe('NO VOTES for chain-9: no node is connected');
-    expect(viewChain(view, 'chain-0')?.verdict).toMatchObject({ isFine: true, words: 'signs, with 3 of 3 cosigners' });
+    expect(viewChain(view, 'chain-9')?.headline.words).toBe('NO VOTES for chain-9: no node is connected');
+    expect(viewChain(view, 'chain-0')?.headline).toMatchObject({ isFine: true, words: 'signs, with 3 of 3 cosigners' });
   });
 
   it('says which node is missing before there is a silence', () => {
@@ -294,15 +287,15 @@ describe('status', () => {
   });
 
   it("does not take one member's standby for the cluster's", () => {
-    const chain = { ...PLAIN, mark: undefined };
+    const chain = { ...PLAIN, ...UNSIGNED };
     const { text } = shown(withChains({ ...chain, pause: STANDBY }), { others: agreeing(withChains(chain)) });
     expect(text).toContain('signs, with 3 of 3 cosigners, but one stands by only on alpha');
     expect(text).not.toContain(STANDBY.text);
   });
 
   it('tells a floor far ahead from a chain that was rolled back', () => {
-    const mark = { height: 9000n, round: 2 ** 31 - 1, step: 'precommit' };
-    expect(shown(withChains({ ...PLAIN, ...refusedAt(90), mark })).text).toContain(
+    const floor = { height: '9000', round: 2 ** 31 - 1 };
+    expect(shown(withChains({ ...PLAIN, ...refusedAt(90), ...floor })).text).toContain(
       'resume one --floor HEIGHT --replaces 9000',
     );
     expect(shown(withChains({ ...PLAIN, ...refusedAt(90) })).text).toMatch(
@@ -371,18 +364,17 @@ it('the status says that a chain is not watched, and raises no alarm', () => {
   expect(page).toMatch(/<td class="note">not watched<\/td>/);
   expect(codes).toEqual([]);
   const seeing = withChains(watching('sss').chain());
-  expect([blind, seeing].map((each) => renderStatus(each).chains[0]?.watched)).toEqual([false, true]);
   const byOthers = shown(blind, { others: agreeing(seeing) });
   expect(byOthers.text + byOthers.page).not.toMatch(/not watched/i);
   const fleet = fleetStatus(2);
   const chains = fleet.chains.map((chain, at) => (at === 0 ? chain : { ...chain, onChain: undefined }));
-  const table = clusterText(viewCluster(renderStatus({ ...fleet, chains }), []), false);
+  const table = clusterText(viewCluster({ ...fleet, chains }, []), false);
   expect(table.match(/^\S+(?= +not watched)/gm)).toEqual(['chain-1']);
 });
 
 describe('a relay', () => {
   const address = `tcp://${'a'.repeat(40)}@node:1`;
-  const saying = (relay: string, ...more: ConsoleChain['nodes']) =>
+  const saying = (relay: string, ...more: ChainJson['nodes']) =>
     withChains({
       ...PLAIN,
       nodes: [{ address, relay, connected: relay === 'asked', standby: relay === 'spare' }, ...more],

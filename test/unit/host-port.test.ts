@@ -7,8 +7,7 @@ import { parsePlace } from '../../packages/daemon/src/redis/client.js';
 import { parseListenAddress } from '../../packages/net/src/http/listen-address.js';
 import { checkPeers } from '../../packages/net/src/peer/options.js';
 import { splitAddress } from '../../packages/net/src/peer/tcp-probe.js';
-import { parseNodeAddress } from '../../packages/privval/src/channel/node-address.js';
-import { parseGrpcListen } from '../../packages/privval/src/grpc/listen-address.js';
+import { parseGrpcListen, parseNodeAddress } from '../../packages/privval/src/channel/node-address.js';
 
 const ALL = 'listen member node grpc peer redis';
 

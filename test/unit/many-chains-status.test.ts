@@ -1,24 +1,17 @@
-import {
-  type ConsoleStatus,
-  createMetrics,
-  renderStatus,
-  tabulate,
-  viewChain,
-  viewCluster,
-} from '@quorumsign/daemon/status';
+import { createMetrics, type StatusJson, tabulate, viewChain, viewCluster } from '@quorumsign/daemon/status';
 import { ANSWER_BYTES_MAX } from '@quorumsign/net/peer';
 import { describe, expect, it } from 'vitest';
-import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
-import { answerOther, askOthers } from '../../packages/daemon/src/cluster/others.js';
-import { encodeMessage } from '../../packages/daemon/src/cluster/question-format.js';
+import { clusterText } from '../../packages/cli/src/commands/status-text.js';
 import { SilenceWatch } from '../../packages/daemon/src/health/silence-watch.js';
+import { answerOther, askOthers } from '../../packages/daemon/src/peer-questions/others.js';
+import { encodeMessage } from '../../packages/daemon/src/peer-questions/question-format.js';
 import { renderStatusPage } from '../../packages/daemon/src/status/status-page.js';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { agreeing, judged } from '../support/judged-status.mjs';
 
-function viewOf(made: ConsoleStatus) {
+function viewOf(made: StatusJson) {
   const status = judged(made);
-  return viewCluster(renderStatus(status), agreeing(status));
+  return viewCluster(status, agreeing(status));
 }
 
 describe('status', () => {
@@ -47,7 +40,7 @@ describe('status', () => {
     const states = tabulate(view)?.rows.map(({ state }) => state.words);
     expect(states).toEqual([...Array(248).fill('NO VOTES'), 'NOT IN BLOCKS', ...Array(7).fill('ok')]);
     const others = 'chain-9, chain-10, chain-11, chain-12, chain-13 and 242 more';
-    expect(view.verdict.words).toBe(`NO VOTES for chain-8: no node is connected. Likewise ${others}`);
+    expect(view.headline.words).toBe(`NO VOTES for chain-8: no node is connected. Likewise ${others}`);
     expect(clusterText(view, false).match(/No new signature/g)).toHaveLength(1);
   });
 
@@ -83,7 +76,7 @@ describe('the status of 256 troubled chains', () => {
   const own = { status: () => ({ ...bad, chains }), history: '', now };
 
   it('fits into an answer to another cosigner', async () => {
-    expect(JSON.stringify(renderStatus(own.status())).length).toBeGreaterThan(ANSWER_BYTES_MAX);
+    expect(JSON.stringify(own.status()).length).toBeGreaterThan(ANSWER_BYTES_MAX);
     const cosigner = {
       status: () => ({ peers: [] }) as never, // Only `peers` is read.
       askOthers: async (question: Uint8Array) => {
@@ -97,11 +90,11 @@ describe('the status of 256 troubled chains', () => {
   });
 
   it('is no status if its last chain is malformed', async () => {
-    const status = renderStatus(bad);
+    const status = bad;
     const answer = encodeMessage({ now: now(), status: { ...status, chains: [...status.chains.slice(1), {}] } });
     const askOne = async () => [{ name: 'beta', answer, problem: undefined }];
     const [beta] = await askOthers({ status: () => ({ peers: [] }) as never, askOthers: askOne }, now);
-    expect(beta).toMatchObject({ status: undefined, problem: 'its answer is no status' });
+    expect(beta).toEqual({ name: 'beta', problem: 'its answer is no status' });
   });
 
   it('is judged in turns, up to the last chain', async () => {
@@ -110,9 +103,9 @@ describe('the status of 256 troubled chains', () => {
     const logger = { info: () => {}, error: (fields: unknown) => void silent.push(fields) };
     const settings = bad.chains.map(({ chainId }) => ({ chainId, silenceAfter: undefined }));
     const watch = new SilenceWatch(settings, { logger, clock: { nowMs: () => nowMs }, now });
-    for (nowMs of [0, 60_000]) await watch.lookInTurns({ ...bad, ready: false }, []);
+    for (nowMs of [0, 60_000]) await watch.look({ ...bad, ready: false }, []);
     nowMs = 120_000;
-    const looking = watch.lookInTurns({ ...bad, ready: false }, []);
+    const looking = watch.look({ ...bad, ready: false }, []);
     expect(silent.length).toBeLessThan(256);
     await looking;
     expect(silent).toHaveLength(256);

@@ -17,10 +17,10 @@ it.each([
   ['a grant is declared and made', /kind: 'granted'|as Grant\b|\.\.\.(verdict|grant), floor/, ['claims', 'gate']],
   // The other two read an older release's record, and copy what the closings agree on.
   ['a hold is ended', /(?<!kind: 'resume'[^}]*)\bhold: undefined/, ['carried-records', 'gate', 'old-records']],
-  ['a running cosigner sets a floor', /signer\.(raise|lower)\(|\[voidingRecord\(/, ['record-keeper']],
+  ['a running cosigner sets a floor', /signer\.(raise|lower)\(|\[correctionRecord\(/, ['record-keeper']],
   ['a mark moves', /marks\.(move|lower)\(/, ['floor', 'share-release', 'signer']],
   // A proven signature, or the mark of a member, is no claim.
-  ['a mark rises without a grant', /keeper\.signed(Elsewhere)?\(/, ['components', 'core', 'following', 'sight']],
+  ['a mark rises without a grant', /keeper\.signed(Elsewhere)?\(/, ['components', 'core', 'following', 'readings']],
   [
     'a mark is written',
     /\bmarkRecord\b/,

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { build } from '../../packages/cli/src/program.js';
 import { systemContext } from '../../packages/cli/src/system-context.js';
 import { FIXED_SETTINGS } from '../../packages/daemon/src/cosigner/reload.js';
-import { FIXED } from '../../packages/daemon/src/reload/fixed-settings.js';
+import { FIXED } from '../../packages/daemon/src/reload/reloader.js';
 import { configJsonSchema } from '../../packages/home/src/config/json-schema.js';
 
 const path = (page: string) => fileURLToPath(new URL(`../../docs/reference/${page}`, import.meta.url));

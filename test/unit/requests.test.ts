@@ -1,10 +1,10 @@
 /** From the end of a request at one of two cosigners to the findings, the status and the metrics of both. */
 
-import { type ConsoleChain, createMetrics, renderStatus, statusSchema, viewCluster } from '@quorumsign/daemon/status';
+import { type ChainJson, createMetrics, statusSchema, viewCluster } from '@quorumsign/daemon/status';
 import { encodeProposalSignBytes, encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it, vi } from 'vitest';
-import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
+import { clusterText } from '../../packages/cli/src/commands/status-text.js';
 import { RequestWatch } from '../../packages/daemon/src/health/request-watch.js';
 import { createObserver } from '../../packages/daemon/src/history/observer.js';
 import { renderStatusPage } from '../../packages/daemon/src/status/status-page.js';
@@ -34,14 +34,16 @@ function setUp(hasRpc = false) {
     return { name, watch, ...createObserver(createMetrics({ processMetrics: false }), deaf, deaf, deaf, watch) };
   });
   /** @returns the status of each cosigner, after a question and its answer */
-  const later = async (ms: number, more: Partial<ConsoleChain> = {}) => {
+  const later = async (ms: number, more: Partial<ChainJson> = {}) => {
     nowMs += ms;
-    const own = ({ name, watch }) =>
-      statusOf(name, watch.addTo([{ ...(hasRpc ? watching('s').chain() : PLAIN), ...more }])[0]);
+    const own = ({ name, watch }) => {
+      const shown = { ...(hasRpc ? watching('s').chain() : PLAIN), ...more };
+      return statusOf(name, { ...shown, ...watch.report(shown, hasRpc) });
+    };
     const othersOf = (member) =>
       members
         .filter((each) => each !== member)
-        .map((each) => ({ name: each.name, status: statusSchema.parse(renderStatus(own(each))) }));
+        .map((each) => ({ name: each.name, status: statusSchema.parse(own(each)) }));
     for (const each of [...members, ...members]) await each.watch.look(othersOf(each), chain);
     return members.map((each) => judged(own(each), { others: othersOf(each) }));
   };
@@ -142,8 +144,8 @@ describe('proposals', () => {
     if (hasRpc) commit(5);
     await later(3000);
     for (const status of await later(WEEK_MS)) {
-      expect(renderStatus(status).chains[0].proposals).toEqual({ asked: 3, signed: 2, committed });
-      for (const text of [clusterText(viewCluster(renderStatus(status), []), false), renderStatusPage(status, [])])
+      expect(status.chains[0].proposals).toEqual({ asked: 3, signed: 2, committed });
+      for (const text of [clusterText(viewCluster(status, []), false), renderStatusPage(status, [])])
         expect(text).toContain(`3 asked, 2 signed, ${words}`);
       const series = (await createMetrics({ processMetrics: false }).render(status)).match(/stage=.*/g);
       expect(series).toEqual(['stage="asked"} 3', 'stage="signed"} 2', ...(hasRpc ? ['stage="committed"} 1'] : [])]);

@@ -1,11 +1,14 @@
 /**
  * The versions of everything that Quorumsign stores or sends (`docs/reference/formats.md`), and the
- * one error for data of a newer release.
+ * one problem for data of a newer release.
  *
  * A reader looks at the version before anything else, because the rest may have any shape. Data
  * without a version has version 1. A version is raised when an older reader would misunderstand the
  * data, and not for a field that it may ignore.
  */
+
+import { EXIT_FAILED, EXIT_SAFETY, EXIT_USAGE, type ExitCode } from './exit-code.js';
+import { Problem } from './problem.js';
 
 /** `version` is the one that this release writes, and the highest that it reads. */
 export const FORMATS = {
@@ -45,38 +48,40 @@ export type Format = keyof typeof FORMATS;
 /** Where data comes from, in the operator's words: a place that keeps it, or a running program. */
 export type Origin = string | { readonly sender: string; readonly receiver: string };
 
-/** The data is whole, and this release is too old for it. Nobody may replace it or count it as empty. */
-export class NewerFormatError extends Error {
-  override readonly name = 'NewerFormatError';
-  readonly code = 'NEWER_RELEASE';
-  readonly format: Format;
-  /** The message without its code, for an error that has a code of its own. */
-  readonly explanation: string;
+/** Data of these formats says what may be signed, so the cosigner stops for safety. */
+const IN_THE_STORE: readonly Format[] = ['storeRecord', 'mark', 'reset', 'pause', 'logSnapshot'];
 
-  /** @param found - what gives the data away, such as `version 2` */
-  constructor(format: Format, origin: Origin, found: string) {
-    const { title, version } = FORMATS[format];
-    const proof = `${title} of ${found}; this release reads version ${version}`;
-    const explanation =
-      typeof origin === 'string'
-        ? `${origin} was written by a newer release of Quorumsign (${proof}). Keep it as it is, and use that release or a later one`
-        : `${origin.sender} runs a newer release of Quorumsign (${proof}). Upgrade ${origin.receiver} to that release`;
-    super(`NEWER_RELEASE: ${explanation}`);
-    this.format = format;
-    this.explanation = explanation;
-  }
+/**
+ * The data is whole, and this release is too old for it. Nobody may replace it or count it as empty.
+ *
+ * @param found - what gives the data away, such as `version 2`
+ */
+export function newerRelease(format: Format, origin: Origin, found: string): Problem {
+  const { title, version } = FORMATS[format];
+  const proof = `${title} of ${found}; this release reads version ${version}`;
+  const text =
+    typeof origin === 'string'
+      ? `${origin} was written by a newer release of Quorumsign (${proof}). Keep it as it is, and use that release or a later one`
+      : `${origin.sender} runs a newer release of Quorumsign (${proof}). Upgrade ${origin.receiver} to that release`;
+  return new Problem('NEWER_RELEASE', text, { exitCode: exitCodeFor(format) });
+}
+
+/** The same as for other data in that place that cannot be used. */
+function exitCodeFor(format: Format): ExitCode {
+  if (format === 'admin') return EXIT_FAILED;
+  return IN_THE_STORE.includes(format) ? EXIT_SAFETY : EXIT_USAGE;
 }
 
 /**
  * @param version - as it was found. What is no whole number is left to the reader's own checks
  * @returns undefined unless the version is above that of this release
  */
-export function checkVersion(format: Format, version: unknown, origin: Origin): NewerFormatError | undefined {
+export function checkVersion(format: Format, version: unknown, origin: Origin): Problem | undefined {
   const isNewer = typeof version === 'number' && Number.isSafeInteger(version) && version > FORMATS[format].version;
-  return isNewer ? new NewerFormatError(format, origin, `version ${version}`) : undefined;
+  return isNewer ? newerRelease(format, origin, `version ${version}`) : undefined;
 }
 
-/** @throws NewerFormatError */
+/** @throws Problem `NEWER_RELEASE` */
 export function assertKnownVersion(format: Format, version: unknown, origin: Origin): void {
   const newer = checkVersion(format, version, origin);
   if (newer !== undefined) throw newer;

@@ -7,9 +7,7 @@
  */
 
 import type { Readable } from 'node:stream';
-import type { NextStep } from '@quorumsign/daemon/channel';
 import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/daemon/cosigner';
-import { nextStepLines, type Place } from './next-steps.js';
 
 export interface CommandContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -37,17 +35,11 @@ export interface CommandContext {
   readonly onStop?: ((callback: () => void) => () => void) | undefined;
   /** Calls `callback` at every SIGHUP, until the returned function is called. */
   onHangup(callback: () => void): () => void;
-  /** Takes the answer in place of `stdout`, for an operator who is on another computer and was asked there. */
-  answer?(answer: CommandAnswer): void;
   /** For `cluster serve`: the standard input, and a way to end the process at once. */
   caller?(): { readonly input: Readable; cancel(): void };
   createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner>;
-  /**
-   * Without it nothing is checked: a program that calls `run` chooses its own options of Node.
-   *
-   * @throws Problem if others could read the memory of this process
-   */
-  assertUnexposed?(): void;
+  /** @throws Problem if others could read the memory of this process */
+  assertUnexposed(): void;
   /** For a process that makes little garbage. */
   keepHeapSmall?(): void;
   /** Requires TLS 1.3 in the whole process, even if the options of a library would accept less. */
@@ -79,32 +71,16 @@ export interface GlobalOptions {
   readonly output: 'text' | 'json';
   readonly place?: Place;
   readonly yes: boolean;
+  /** The request has come over the channel. Its operator is on another computer, and was asked there. */
+  readonly isRemote?: true;
   readonly offlinePassphraseFile?: string | undefined;
   /** Undefined: use the value from quorumsign.yaml. */
-  readonly logLevel: string | undefined;
-  readonly logFormat: string | undefined;
+  readonly logLevel?: string | undefined;
+  readonly logFormat?: string | undefined;
 }
 
-export interface CommandAnswer {
-  readonly json: unknown;
-  readonly text: string;
-  readonly next?: NextStep[] | undefined;
-}
-
-/** Writes an answer in the requested form. */
-export function printAnswer(
-  context: CommandContext,
-  options: Pick<GlobalOptions, 'output' | 'place'>,
-  answer: CommandAnswer,
-): void {
-  if (context.answer !== undefined) {
-    context.answer(answer);
-    return;
-  }
-  const lines = [answer.text, ...nextStepLines(answer.next ?? [], options.place)];
-  const text = options.output === 'json' ? jsonText(answer.json) : withoutControls(lines.join('\n'));
-  context.stdout.write(text.endsWith('\n') ? text : `${text}\n`);
-}
+/** What the command line has named. */
+export type Place = { readonly file: string } | { readonly home: string } | undefined;
 
 /** Prints the warnings of an operation. */
 export function warnOn({ stderr }: Pick<CommandContext, 'stderr'>): (text: string) => void {
@@ -117,12 +93,4 @@ export function warnOn({ stderr }: Pick<CommandContext, 'stderr'>): (text: strin
  */
 export function withoutControls(text: string): string {
   return text.replace(/[^\P{C}\n\t]/gu, '?');
-}
-
-/** JSON allows some control characters as they are, and terminals obey them. */
-function jsonText(value: unknown): string {
-  return JSON.stringify(value, undefined, 2).replace(
-    /[\u007f-\u009f]/g,
-    (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
-  );
 }

@@ -41,7 +41,11 @@ export function assertUnexposed({ execArgv, environment, debuggerUrl }: ProcessS
   refuseOptions(splitNodeOptions(NODE_OPTIONS), 'NODE_OPTIONS');
   // Its value `stream` prints everything that is read, even a passphrase.
   if (NODE_DEBUG !== '') throw usageError(`NODE_DEBUG is set to ${NODE_DEBUG}: it ${FILES}; unset it`);
-  if (debuggerUrl !== undefined) throw new Problem({ code: 'DEBUGGER_OPEN', url: debuggerUrl });
+  if (debuggerUrl !== undefined)
+    throw new Problem(
+      'DEBUGGER_OPEN',
+      `others could read this process through Node's debugger at ${debuggerUrl}, which SIGUSR1 opens`,
+    );
 }
 
 function refuseOptions(options: readonly string[], where: string): void {

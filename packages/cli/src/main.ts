@@ -1,7 +1,7 @@
 /** Runs a command line and then ends the process. */
 
+import type { ExitCode } from '@quorumsign/base';
 import type { CommandContext } from './context.js';
-import type { ExitCode } from './exit-code.js';
 import { run } from './program.js';
 
 /**

@@ -4,18 +4,13 @@
  */
 
 import { homedir } from 'node:os';
-import { usageError } from '@quorumsign/base';
+import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode, usageError } from '@quorumsign/base';
 import { logOutput, withoutBlocking } from '@quorumsign/daemon';
 import type { CommandContext } from './context.js';
-import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode } from './exit-code.js';
 import { assertUnexposed } from './exposure.js';
 import { keepHeapSmall } from './heap.js';
-import { onDemand } from './on-demand.js';
 import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
-
-const { createCosigner } = onDemand(() => import('@quorumsign/daemon/cosigner'));
-const { createInterface } = onDemand(() => import('node:readline/promises'));
 
 /** A cosigner or a relay that has stopped must not hold its nodes while nobody reads its log. */
 const LAST_LOG_MS_MAX = 200;
@@ -70,7 +65,7 @@ export function systemContext(): SystemContext {
       return () => process.off('SIGHUP', callback);
     },
     caller: () => ({ input: process.stdin, cancel: () => process.exit(EXIT_UNREACHABLE) }),
-    createCosigner,
+    createCosigner: async (config, deps) => (await import('@quorumsign/daemon/cosigner')).createCosigner(config, deps),
     keepHeapSmall,
     assertUnexposed: () => {
       // This module is missing if Node was built without its debugger.
@@ -97,7 +92,8 @@ function userDirectory(): string | undefined {
 }
 
 async function promptLine(question: string): Promise<string> {
-  const lines = await createInterface({ input: process.stdin, output: process.stderr });
+  const { createInterface } = await import('node:readline/promises');
+  const lines = createInterface({ input: process.stdin, output: process.stderr });
   try {
     return (await lines.question(question)).trim();
   } catch {

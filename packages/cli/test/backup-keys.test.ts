@@ -9,7 +9,7 @@ import type { ShareFiles } from '@quorumsign/home';
 import { shareSetFolder } from '@quorumsign/home/keystore';
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createHomeShares } from '../../home/src/shares/home-shares.js';
+import { createHomeShares } from '../../home/src/shares-in-use/home-shares.js';
 import { run } from '../src/program.js';
 import { fakeCosigner, type TestContext, testContext } from './context.js';
 import { freePort } from './ports.js';

@@ -13,7 +13,7 @@ import { type Lab, makeLab, treeOf } from './backup-lab.js';
 import { testContext } from './context.js';
 import { NO_OLD_DISKS } from './recover-together.js';
 
-const NOT_COPIED = /^(store|audit|last-backup\.json|backup\.json)/;
+const NOT_COPIED = /^(store|audit|last-backup\.json|backup\.json|\.gitignore)/;
 type Entry = Awaited<ReturnType<typeof unpackTar>>[number];
 
 async function plainLab(): Promise<Lab> {
@@ -73,7 +73,7 @@ describe('a backup', () => {
     const [file = ''] = await lab.backups('alpha');
     expect(basename(file)).toMatch(/^alpha-epoch-1-with-2-20\d{6}T\d{6}Z-.*\.tar\.age$/);
     await cluster.must('new', 'backup', 'restore', file, ...lab.key);
-    expect(await treeOf(cluster.home('new'))).toEqual(before);
+    expect(await treeOf(cluster.home('new'))).toEqual({ ...before, '.gitignore': '*\n' });
     // The system's tar gives the same, and no one else can read it.
     await mkdir(lab.path('by-tar'));
     execFileSync('tar', ['-C', lab.path('by-tar'), '-xpf', '-'], { input: await decrypted(lab, file) });
@@ -233,7 +233,7 @@ describe('backup restore', () => {
   it('gives a home without a store, which does not start and which a recovery takes', async () => {
     const lab = await plainLab();
     await lab.cluster.must('new', 'backup', 'restore', await lab.backUp(), ...lab.key);
-    expect((await readdir(lab.cluster.home('new'))).sort()).toEqual(['quorumsign.yaml', 'shares', 'tls']);
+    expect((await readdir(lab.cluster.home('new'))).sort()).toEqual(['.gitignore', 'quorumsign.yaml', 'shares', 'tls']);
     expect((await lab.cluster.command('new', 'start')).code).toBe(3);
     const flags = ['--floor', '9', ...NO_OLD_DISKS];
     expect(await lab.cluster.recover(['new', 'beta'], ...flags)).toMatchObject({ code: 0 });

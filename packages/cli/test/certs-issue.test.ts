@@ -10,7 +10,7 @@ const modeOf = async (file: string) => (await stat(file)).mode & 0o777;
 
 describe('certs node-ca and certs issue', () => {
   it('write files only for their owner, and no other files', async () => {
-    expect((await readdir(at('ca'))).sort()).toEqual(['ca-key.pem', 'ca.pem']);
+    expect((await readdir(at('ca'))).sort()).toEqual(['.gitignore', 'ca-key.pem', 'ca.pem']);
     expect(await modeOf(at('ca'))).toBe(0o700);
     for (const file of ['ca/ca.pem', 'ca/ca-key.pem', 'pki/signer.pem', 'pki/signer-key.pem', 'pki/node-key.pem']) {
       expect(await modeOf(at(file)), file).toBe(0o600);

@@ -103,7 +103,7 @@ describe('certs renew with the authority on another machine', () => {
     const made = await certs(there);
     expect(made.code, made.err).toBe(0);
     expect(made.out).toContain('quorumsign certs renew --from DIR --home HOME');
-    expect((await readdir(out)).sort()).toEqual(['cert.pem', 'key.pem']);
+    expect((await readdir(out)).sort()).toEqual(['.gitignore', 'cert.pem', 'key.pem']);
     expect((await certs(there)).err).toMatch(/WOULD_OVERWRITE/);
 
     const installed = await certs(renew(alpha, '--from', out));

@@ -126,6 +126,18 @@ describe('--chains', () => {
     expect(JSON.parse(out).chains).toMatchObject([{ floor: { height: '5' } }]);
   });
 
+  it('makes no home that would refuse its own settings', async () => {
+    const entries = await list(
+      'chainId: a, key: key.json, floor: "5", nodes: ["tcp://127.0.0.1:4"]',
+      'chainId: b, key: key.json, floor: "5", nodes: ["beta=tcp://127.0.0.1:4"]',
+    );
+    expect(await quorumsign(...CREATE, ...entries, '--plaintext-shares', '--out', at('shared'))).toMatchObject({
+      code: 2,
+      err: expect.stringMatching(/entry of b .*\n.*--node: .* is used a second time/),
+    });
+    expect(await readdir(folder)).not.toContain('shared');
+  });
+
   it('names the line of at most ten problems, and lets no escape code through', async () => {
     const { err } = await quorumsign(...CREATE, ...(await list('chainId: a', ...Array(30).fill('chainId: 7'))));
     expect(err).toMatch(/chains.yaml:2: chainId: [\s\S]*chains.yaml:11: .*\nand 20 more/);

@@ -269,10 +269,13 @@ describe('config check of a home that nodes dial', () => {
     await writeFile(key, await readFile(at('pki', 'node-key.pem')));
     expect(await configCheck(home)).toMatchObject({ code: 2, text: expect.stringMatching(/KEY_MISMATCH/) });
     await rm(key);
-    expect(await configCheck(home)).toMatchObject({ code: 2, text: expect.stringMatching(/FILE: .*node-key\.pem/) });
+    expect(await configCheck(home)).toMatchObject({
+      code: 2,
+      text: expect.stringMatching(/TLS_FILES: .*node-key\.pem/),
+    });
     const options = { home, config: parseConfig(await readFile(join(home, 'quorumsign.yaml'), 'utf8'), 'q') };
     const load = loadHome({ ...options, now: new Date() });
-    await expect(load).rejects.toThrow(/FILE: .*node-key\.pem/);
+    await expect(load).rejects.toThrow(/TLS_FILES: .*node-key\.pem/);
   });
 
   it('warns 30 days before a certificate expires, and of plain text that others can reach', async () => {

@@ -62,6 +62,14 @@ export function fakeCosigner(more: Partial<Cosigner> = {}): Cosigner {
     generateKey: notAsked,
     epochStatus: notAsked,
     askOthers: async () => [],
+    isReady: () => true,
+    forgetChain: () => true,
+    recall: () => {},
+    assertNoKeyAside: async () => {},
+    oldShares: () => ({ areGoing: false, problem: undefined }),
+    order: notAsked,
+    readings: { precommitSeen: () => {}, heightsSeen: () => {} },
+    rotations: { of: () => undefined },
     ...more,
   };
 }

@@ -1,15 +1,15 @@
-import { StoreContentError } from '@quorumsign/core';
-import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
+import { Problem } from '@quorumsign/base';
+import { SignStateError } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from '../src/errors.js';
 
 describe('the exit code', () => {
   it.each([
-    ['records that contradict each other', new StoreContentError('marks that rise', 'one that falls')],
-    ['a mark that cannot be read', new MarkRecordError('version 1', 'version 2')],
+    ['records that contradict each other', new Problem('STORE_CONTENT', 'a mark falls')],
+    ['a mark that cannot be read', new SignStateError('version 1', 'version 2')],
     [
       'a mark whose sign bytes are broken',
-      new SignBytesError({ code: 'SIGN_BYTES_SIZE', foundBytes: 9, limitBytes: 8 }),
+      new SignStateError({ code: 'SIGN_BYTES_SIZE', foundBytes: 9, limitBytes: 8 }),
     ],
   ])('is 3 for a store with %s', (_what, error) => {
     expect(exitCodeOf(error)).toBe(3);

@@ -1,3 +1,4 @@
+import { verify } from 'node:crypto';
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -5,6 +6,7 @@ import { Admission } from '@quorumsign/core';
 import { loadFrost } from '@quorumsign/frost';
 import { addressOf, readGroup, readHomeKey, readShare } from '@quorumsign/home/keystore';
 import { openStore } from '@quorumsign/home/store';
+import { importPublicKey } from '@quorumsign/privval';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
@@ -86,7 +88,7 @@ describe('a cluster of Horcrux', () => {
       }));
       const bound = frost.openSession(group, list).bind(message);
       const signed = new Map(signers.map(({ share, nonces }) => [share.identifier, bound.signShare(share, nonces)]));
-      expect(frost.verifySignature(group.groupKey, message, bound.aggregate(signed))).toBe(true);
+      expect(verify(null, message, importPublicKey('ed25519', group.groupKey), bound.aggregate(signed))).toBe(true);
     }
   });
 

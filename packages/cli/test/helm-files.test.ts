@@ -3,14 +3,8 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import {
-  beginMountedHome,
-  copyAddedShares,
-  copyMountedFiles,
-  FIRST_EPOCH,
-  loadConfig,
-  parseConfig,
-} from '@quorumsign/home';
+import { FIRST_EPOCH } from '@quorumsign/core';
+import { beginMountedHome, copyAddedShares, copyMountedFiles, loadConfig, parseConfig } from '@quorumsign/home';
 import { afterAll, expect, it } from 'vitest';
 import { parseAllDocuments, parse as parseYaml, stringify } from 'yaml';
 import { run } from '../src/index.js';

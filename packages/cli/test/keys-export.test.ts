@@ -191,6 +191,7 @@ describe('keys export', () => {
     await emptyShares();
     expect(await exportKeys('--yes')).toBe(3);
     expect(context.err).toContain(`Z to ${out}`);
+    expect([await command('pause', 'one'), context.err]).toEqual([3, expect.stringContaining(`Z to ${out}`)]);
     expect(await command('state', 'show'), context.err).toBe(0);
     expect(context.out).toMatch(/one.* 9 /);
   });
@@ -341,7 +342,7 @@ describe('keys export never leaves two signers, nor none', () => {
       },
     });
     expect(await run(['keys', 'export', '--to', 'tmkms', '--out', out, '--home', home], context), context.err).toBe(0);
-    expect(problem).toMatchObject({ detail: { code: 'STORE_LOCKED' } });
+    expect(problem).toMatchObject({ code: 'STORE_LOCKED' });
   });
 
   it('a home stays retired if the key was written once, and a second export fails', async () => {

@@ -5,25 +5,25 @@ import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { changeId, changeRecord, type EpochChange, epochRecord, NO_CHANGES, newStoreRecords } from '@quorumsign/core';
-import { createAdminServer } from '@quorumsign/daemon';
-import { renderStatus } from '@quorumsign/daemon/status';
-import { loadFrost } from '@quorumsign/frost';
+import { shellWord } from '@quorumsign/base';
 import {
-  encodeChange,
+  changeId,
+  changeRecord,
+  type EpochChange,
+  epochRecord,
   FIRST_EPOCH,
-  findLeftBehind,
-  loadConfig,
-  readChangeFile,
-  renderChangeFile,
-  shellWord,
-} from '@quorumsign/home';
+  NO_CHANGES,
+  newStoreRecords,
+} from '@quorumsign/core';
+import { createAdminServer } from '@quorumsign/daemon';
+import { loadFrost } from '@quorumsign/frost';
+import { encodeChange, findLeftBehind, loadConfig, readChangeFile, renderChangeFile } from '@quorumsign/home';
 import { copyShareSet, readGroup, writeShareSet } from '@quorumsign/home/keystore';
 import { replaceStore } from '@quorumsign/home/store';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { fleetStatus } from '../../../test/support/fleet-status.mjs';
 import { memberCommands } from '../../daemon/src/admin/members.js';
-import { loadShares } from '../../home/src/shares/load-shares.js';
+import { loadShares } from '../../home/src/shares-in-use/load-shares.js';
 import { run } from '../src/program.js';
 import { fakeCosigner, type TestContext, testContext } from './context.js';
 
@@ -424,12 +424,11 @@ function answering(commands: NonNullable<Parameters<typeof createAdminServer>[0]
   const none = () => {
     throw new Error('not asked');
   };
-  const rest = { status: none, transferLeadership: none, reload: none, allowJump: none };
-  return createAdminServer({ socketPath: join(home(), 'admin.sock'), ...rest, commands });
+  return createAdminServer({ socketPath: join(home(), 'admin.sock'), status: none, routes: commands });
 }
 
 it('doctor does not take a cosigner without findings for a healthy one', async () => {
-  const { findings: _, ...status } = renderStatus(fleetStatus(1));
+  const { findings: _, ...status } = fleetStatus(1);
   const server = await answering({ '/cluster': () => ({ ...status, others: [] }) });
   const context = testContext(undefined);
   await run(['doctor', '--home', home()], context).finally(() => server.stop());

@@ -19,6 +19,7 @@ function loadedBy(line) {
 it.each([
   ['version', ['commander']],
   ['status', ['commander', 'zod']],
+  ['pause main-1', ['commander', 'zod']],
   ['cluster serve', ['commander', 'zod']],
 ])('%s loads only %j', (line, libraries) => {
   expect(loadedBy(line).libraries).toEqual(libraries);

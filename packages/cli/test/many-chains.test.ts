@@ -156,7 +156,7 @@ it('looks at the chain before a chain that a reload brings in signs', async () =
   await cluster.copyShares(out, ['alpha']);
   const cosigner = cluster.cosigner('alpha') ?? expect.fail();
   const apply = cosigner.reload.bind(cosigner);
-  const seen = vi.spyOn(cosigner.sight ?? expect.fail(), 'precommitSeen');
+  const seen = vi.spyOn(cosigner.readings ?? expect.fail(), 'precommitSeen');
   let seenFirst = 0;
   vi.spyOn(cosigner, 'reload').mockImplementationOnce((...args) => {
     // No socket is read before this runs.

@@ -1,26 +1,26 @@
 /** What a chain watch shows reaches the operator: in the status, on the page and in metrics. */
 
 import { reportedSchema } from '@quorumsign/daemon';
-import { type ConsoleChain, createMetrics, renderStatus, viewCluster } from '@quorumsign/daemon/status';
+import { type ChainJson, createMetrics, viewCluster } from '@quorumsign/daemon/status';
 import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
-import { BlockTally } from '../../daemon/src/chain/block-tally.js';
+import { BlockTally } from '../../daemon/src/health/block-tally.js';
 import { renderStatusPage } from '../../daemon/src/status/status-page.js';
-import { PLAIN, RPC, STANDBY, statusOf, watching } from '../../daemon/test/watched-chain.js';
+import { PLAIN, RPC, STANDBY, statusOf, UNSIGNED, watching } from '../../daemon/test/watched-chain.js';
 import { CHAIN } from '../../daemon/test/watched-cluster.js';
-import { clusterText } from '../src/commands/cluster-text.js';
+import { clusterText } from '../src/commands/status-text.js';
 
 const SECOND_SIGNER = { cause: 'second-signer', text: 'stop it, then run quorumsign resume one' } as const;
 
 /** What alpha shows. The status of the others comes the way that it does between processes. */
-function shown(own: ConsoleChain, beta = own, gamma = beta) {
+function shown(own: ChainJson, beta = own, gamma = beta) {
   const others = Object.entries({ beta, gamma }).map(([name, chain]) => ({
     name,
-    status: reportedSchema.parse(JSON.parse(JSON.stringify(renderStatus(statusOf(name, chain))))),
+    status: reportedSchema.parse(JSON.parse(JSON.stringify(statusOf(name, chain)))),
   }));
   const status = judged(statusOf('alpha', own), { others });
-  const view = viewCluster(renderStatus(status), others);
+  const view = viewCluster(status, others);
   return { view, text: clusterText(view, false), page: renderStatusPage(status, others) };
 }
 
@@ -33,7 +33,7 @@ describe('recent blocks', () => {
     expect(text).toContain(`${RPC}  RPC endpoint is live, at height 110`);
     expect(page).toContain(words);
     expect(page).toContain('<i class="missed" title="108: missed">×</i>');
-    expect(view.verdict.isFine).toBe(true);
+    expect(view.headline.isFine).toBe(true);
   });
 
   it.each([
@@ -41,8 +41,8 @@ describe('recent blocks', () => {
     ['m'.repeat(250), "the last 250 blocks of one lack the validator's vote"],
     ['sso', 'the validator is not in the active set of one'],
   ])('reach the first line when they are bad: %#', (letters, words) => {
-    const { verdict } = shown(watching(letters).chain()).view;
-    expect(verdict).toMatchObject({ isFine: false, words });
+    const { headline } = shown(watching(letters).chain()).view;
+    expect(headline).toMatchObject({ isFine: false, words });
   });
 
   it('come with the command that explains the last misses', () => {
@@ -67,7 +67,7 @@ describe('recent blocks', () => {
     const { text, page } = shown(PLAIN);
     const line = /^ {2}blocks {2}NOT WATCHED.*$|<li><b>blocks<\/b><span class="note">NOT WATCHED[^<]*|<style>[^<]*/gm;
     expect((text + page).replace(line, '')).not.toMatch(/blocks|RPC|strip/);
-    expect(new BlockTally(new ManualChainWatch()).addTo([PLAIN])).toStrictEqual([PLAIN]);
+    expect(new BlockTally(new ManualChainWatch()).onChain(CHAIN)).toBeUndefined();
   });
 
   it('of before the start count as misses in a row, but not in the counter', async () => {
@@ -75,6 +75,11 @@ describe('recent blocks', () => {
     const text = await createMetrics({ processMetrics: false }).render(status);
     const lines = text.replace(/chain="one",validator="\w+",?/g, '').split('\n');
     expect(lines.filter((line) => /^quorumsign_(blocks|in_active|rpc|paused)/.test(line))).toEqual([
+      'quorumsign_paused{cause="second-signer"} 0',
+      'quorumsign_paused{cause="standby"} 1',
+      'quorumsign_paused{cause="operator"} 0',
+      'quorumsign_paused{cause="recovery"} 0',
+      'quorumsign_paused{cause="wrong-key"} 0',
       'quorumsign_blocks_total{verdict="signed"} 0',
       'quorumsign_blocks_total{verdict="nil"} 0',
       'quorumsign_blocks_total{verdict="missed"} 1',
@@ -83,23 +88,18 @@ describe('recent blocks', () => {
       'quorumsign_in_active_set{} 1',
       `quorumsign_rpc_live{endpoint="${RPC}"} 1`,
       `quorumsign_rpc_height{endpoint="${RPC}"} 106`,
-      'quorumsign_paused{cause="second-signer"} 0',
-      'quorumsign_paused{cause="standby"} 1',
-      'quorumsign_paused{cause="operator"} 0',
-      'quorumsign_paused{cause="recovery"} 0',
-      'quorumsign_paused{cause="wrong-key"} 0',
     ]);
   });
 });
 
 describe('an endpoint', () => {
-  const endpointWarnings = ([chain = PLAIN]: ConsoleChain[]) => statusOf('alpha', chain).warnings;
+  const endpointWarnings = ([chain = PLAIN]: ChainJson[]) => statusOf('alpha', chain).warnings;
 
   it('that fails is one warning, and its problem stays text', () => {
     const { watch, chain } = watching('sss');
     watch.showEndpoint(CHAIN, { name: 'https://bad', state: 'failing', problem: `<img>\u001b[2J${'x'.repeat(9999)}` });
     const { view, text, page } = shown(chain());
-    expect(view.verdict.words).toMatch(/but one: RPC endpoint https:\/\/bad fails: <img>/);
+    expect(view.headline.words).toMatch(/but one: RPC endpoint https:\/\/bad fails: <img>/);
     expect([view.warnings, view.judged?.further]).toEqual([[], []]);
     expect(text).not.toContain('\u001b');
     expect(text.length).toBeLessThan(1500);
@@ -110,7 +110,7 @@ describe('an endpoint', () => {
     const { watch, chain } = watching('sss');
     watch.showEndpoint(CHAIN, { name: RPC, state: 'stale' });
     expect(endpointWarnings([chain()])).toEqual([]);
-    expect(endpointWarnings([chain({ mark: { height: 120n, round: 0, step: 'prevote' } })])).toHaveLength(1);
+    expect(endpointWarnings([chain({ height: '120' })])).toHaveLength(1);
     watch.showEndpoint(CHAIN, { name: 'https://other', state: 'live', height: 120n });
     expect(endpointWarnings([chain()])).toMatchObject([{ text: expect.stringContaining(`${RPC} shows no new block`) }]);
   });
@@ -118,7 +118,7 @@ describe('an endpoint', () => {
   it('with an absurd height does not make a cosigner look absent', () => {
     const { watch, chain } = watching('s');
     watch.showEndpoint(CHAIN, { name: RPC, height: 10n ** 30n });
-    expect(shown(PLAIN, chain()).view.verdict.words).toBe('signs, with 3 of 3 cosigners');
+    expect(shown(PLAIN, chain()).view.headline.words).toBe('signs, with 3 of 3 cosigners');
   });
 });
 
@@ -131,18 +131,18 @@ describe('a pause', () => {
     expect(page).toMatch(/<\/h1><p id="headline" class="bad">PAUSED for one/);
   });
 
-  const standing = { pause: STANDBY, mark: undefined, nodes: [{ address: 'tcp://node:1', connected: false }] };
+  const standing = { pause: STANDBY, ...UNSIGNED, nodes: [{ address: 'tcp://node:1', connected: false }] };
 
   it('for a standby is no failure, and shows the votes of the old signer', () => {
     const { view, text, page } = shown(watching('sss').chain(standing));
-    expect(view.verdict).toMatchObject({ isFine: true, words: 'stands by for one, with 3 of 3 cosigners' });
+    expect(view.headline).toMatchObject({ isFine: true, words: 'stands by for one, with 3 of 3 cosigners' });
     expect(text).toContain("the old signer's votes are in the blocks, last at height 103");
     expect(page).not.toContain('class="bad');
   });
 
   it('for a standby is a failure once the old signer has stopped', () => {
     const { view, text } = shown(watching('smmm').chain(standing));
-    expect(view.verdict.isFine).toBe(false);
+    expect(view.headline.isFine).toBe(false);
     expect(text).toContain("the old signer's last vote is at height 101");
   });
 

@@ -3,10 +3,10 @@
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
+import { EXIT_LOCKED, EXIT_UNREACHABLE, EXIT_USAGE } from '@quorumsign/base';
 import { homePaths } from '@quorumsign/home';
 import { decodeMarkRecord } from '@quorumsign/sign-state';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { EXIT_LOCKED, EXIT_UNREACHABLE, EXIT_USAGE } from '../src/exit-code.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 
 const CHAIN = 'side-1';

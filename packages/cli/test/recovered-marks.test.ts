@@ -114,8 +114,14 @@ it('a refusal does not suggest to move the history if the store knows the signat
   expect((await recover(88)).err).toContain('Do not delete the store');
 });
 
-it('a history that cannot be read stops a recovery, until the operator gives it up', async () => {
-  await mkdir(inHome('audit', '000000000001.jsonl'), { recursive: true });
+const FIRST_FILE = '000000000001.jsonl';
+it.each([
+  ['is a directory', () => mkdir(inHome('audit', FIRST_FILE))],
+  ['cannot be unpacked', () => writeFile(inHome('audit', `${FIRST_FILE}.br`), 'no brotli')],
+  ['is of a newer release', () => writeFile(inHome('audit', FIRST_FILE), '{"version":99,"seq":1}\n')],
+])('a history whose file %s stops a recovery, until the operator gives it up', async (_, damage) => {
+  await mkdir(inHome('audit'), { recursive: true });
+  await damage();
   expect(await recover(77)).toMatchObject({ exit: 2, err: expect.stringMatching(/add --unreadable .*audit/) });
   expect(await recover(77, '--unreadable', inHome('audit'))).toMatchObject({ exit: 0 });
 });

@@ -6,8 +6,8 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { systemClock } from '@quorumsign/base';
-import { TestNode, TestNodeError } from '@quorumsign/privval/test-node';
+import { isProblem, systemClock } from '@quorumsign/base';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { testContext } from './context.js';
@@ -151,7 +151,7 @@ async function expectHeld(cause: string, height: bigint): Promise<void> {
     for (const name of ALL) expect((await statusOf(name)).pause, name).toMatchObject({ cause });
   }
   const answer = await withNode(0, (node) => precommit(node, height)).catch((error: unknown) =>
-    error instanceof TestNodeError ? error.code : error,
+    isProblem(error, 'test-node') ? error.code : error,
   );
   expect(['refused', 'NO_CONNECTION']).toContain(answer);
 }

@@ -29,6 +29,7 @@ async function started(home: string, { hangUpEarly = false } = {}) {
     end = resolve;
   });
   const cosigner = fakeCosigner({
+    epochStatus: () => ({ epoch: { number: 1, name: '' }, sharedChainIds: [] }),
     reload: async (config) => {
       reloads.push(config);
       return [];

@@ -87,6 +87,6 @@ it('a backup brings the reset number and the hold into a recovery, which checks 
   const recover = (...more: string[]) => cluster.recover(['new', 'gamma'], ...disks, '--floor', '900000', ...more);
   expect((await recover()).err).toContain('--accept-floor 900000');
   expect((await recover('--accept-floor', '900000')).err).toContain('main-1 IS NOT SIGNED');
-  const { lives, chainRecords } = foldRecords((await readStore(join(cluster.home('new'), 'store'))).records);
-  expect([lives?.get(chainId)?.life, chainRecords?.get(chainId)?.hold]).toEqual([1, 'standby']);
+  const { resets, chainRecords } = foldRecords((await readStore(join(cluster.home('new'), 'store'))).records);
+  expect([resets?.get(chainId)?.resetNumber, chainRecords?.get(chainId)?.hold]).toEqual([1, 'standby']);
 }, 60_000);

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAdminServer } from '@quorumsign/daemon';
-import { createHttpServer, createMetrics, renderStatus } from '@quorumsign/daemon/status';
+import { createHttpServer, createMetrics } from '@quorumsign/daemon/status';
 import { afterAll, describe, expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
 import { CHAIN, NAMES, NODES, SECONDS_MAX, voting, type WatchedCluster } from '../../daemon/test/watched-cluster.js';
@@ -40,10 +40,7 @@ async function expectShown(cluster: WatchedCluster, cause: string, reason: RegEx
     const admin = await createAdminServer({
       socketPath: join(home, 'admin.sock'),
       status,
-      transferLeadership: () => undefined,
-      reload: async () => [],
-      allowJump: async () => {},
-      commands: { '/cluster': async () => ({ ...renderStatus(status()), others: await others() }) },
+      routes: { '/cluster': async () => ({ ...status(), others: await others() }) },
     });
     try {
       const [text, json, doctor] = [testContext(folder), testContext(folder), testContext(folder)];
@@ -113,7 +110,7 @@ describe('status, the page and doctor name the chain and the reason', () => {
   it('when a connected node stops asking', async () => {
     const cluster = await voting(6);
     await cluster.pass(SECONDS_MAX - 6);
-    await expectShown(cluster, 'not-asked', /asks for no votes.*validator [0-9A-F]{40} is in the active set/);
+    await expectShown(cluster, 'not-asked', /it may be stuck or catching up.*the validator is jailed/);
   });
 
   it('when the node asks for another chain, and its words stay text', async () => {

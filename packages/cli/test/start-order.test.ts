@@ -40,7 +40,7 @@ describe('a start with encrypted shares', async () => {
       [/STORE_LOCKED/, () => store.close()],
       [/LISTEN: .*check peer\.listen/, () => peer.server.close()],
       [new RegExp(`LISTEN_FAILED: cannot listen on 127.0.0.1:${http.port}`), () => http.server.close()],
-      [new RegExp(`LISTEN_FAILED: cannot listen at 127.0.0.1:${node.port}`), () => node.server.close()],
+      [new RegExp(`LISTEN_FAILED: cannot listen on 127.0.0.1:${node.port}`), () => node.server.close()],
     ];
     for (const [problem, mend] of steps) {
       const said = await start();

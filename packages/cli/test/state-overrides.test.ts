@@ -135,12 +135,12 @@ describe('state reset', () => {
     expect((await restored()).marks).toHaveLength(2);
   });
 
-  it('leaves a higher floor of quorumsign.yaml behind in the life that ends', async () => {
+  it('leaves a higher floor of quorumsign.yaml behind under the old reset number', async () => {
     const file = join(home(), 'quorumsign.yaml');
     const text = await readFile(file, 'utf8');
     await writeFile(file, text.replace('    nodes:', '    floor: "900"\n    nodes:'));
     expect(await reset('--floor', '3')).toBe(0);
-    expect((await restored()).lives?.get('one')?.others.get(0)?.height).toBeGreaterThanOrEqual(900n);
+    expect((await restored()).resets?.get('one')?.others.get(0)?.height).toBeGreaterThanOrEqual(900n);
   });
 
   it('is refused while the cosigner runs', async () => {

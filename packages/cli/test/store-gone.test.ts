@@ -37,9 +37,6 @@ it.each(['recover --floor 60 --yes', 'store init --never-signed', 'state reset o
       status: () => {
         throw new Error('a status that cannot be shown');
       },
-      transferLeadership: () => undefined,
-      reload: async () => [],
-      allowJump: async () => {},
     });
     await rm(join(home, 'store'), { recursive: true });
     const again = [...command.split(' '), '--home', home];

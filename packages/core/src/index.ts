@@ -29,7 +29,13 @@ export type { GeneratedKey, KeyOutcome, Situation } from './key-generation/types
 export { type ChainOfHome, checkExport, type ExportRefusal, type LiveSign } from './recovery/export.js';
 export { epochLabel } from './recovery/held-shares.js';
 export { knowledgeOf } from './recovery/knowledge.js';
-export { decodeKnowledge, decodeStandings, encodeKnowledge, encodeStandings } from './recovery/knowledge-codec.js';
+export {
+  decodeKnowledge,
+  decodeKnownRecords,
+  encodeKnowledge,
+  encodeKnownRecords,
+} from './recovery/knowledge-codec.js';
+export { knownRecordsOf } from './recovery/known-records.js';
 export type {
   CopiedHome,
   DraftChain,
@@ -46,14 +52,13 @@ export { approveRecovery, planRecovery } from './recovery/plan-recovery.js';
 export { type RecoveredHome, recoveredRecords } from './recovery/recovered-records.js';
 export { planReset, type ResetClaim, type ResetPlan, type ResetRefusal, type ResetVerdict } from './recovery/reset.js';
 export type { DatedHeight, ResetEvidence } from './recovery/reset-evidence.js';
-export { standingsOf } from './recovery/standings.js';
 export type {
-  ChainStanding,
   ClaimedSignature,
   HomeContents,
   HomeKnowledge,
   KnownEpoch,
   KnownKey,
+  KnownRecord,
   KnownShares,
   ReadStore,
   RecoveryAnswers,
@@ -66,7 +71,6 @@ export { HUNG_MS } from './signing/cluster/ailments.js';
 export { CosignerCore } from './signing/core.js';
 export { Driver } from './signing/driver.js';
 export { type Epoch, FIRST_EPOCH } from './signing/epoch.js';
-export { StoreContentError } from './signing/errors.js';
 export { storeName } from './signing/fence/own-position.js';
 export type { ChainEvidence, Claim, Evidence } from './signing/holds/claims.js';
 export { firstChainRecords, firstStoreRecords } from './signing/holds/first-records.js';
@@ -84,18 +88,17 @@ export {
 export { keyAt, keysOf } from './signing/keys/chain-keys.js';
 export { nextHeight } from './signing/keys/node-height.js';
 export { type ChainLimits, DEFAULT_LIMITS } from './signing/limits.js';
+export { chainEvidence, type LiveReadings, liveHeights } from './signing/readings/height-readings.js';
 export { type CommitShown, LookBack } from './signing/readings/look-back.js';
-export { chainEvidence, type Testimony, witnessedHeights } from './signing/readings/witnesses.js';
 export { loggedIn } from './signing/replication/entry-data.js';
+export { mismatchProblem } from './signing/requests/mismatch-problem.js';
 export { withTimestamp } from './signing/requests/with-timestamp.js';
-export { type Lives, sentLife } from './signing/resets/chain-lives.js';
-export { mismatchProblem } from './signing/resets/mismatch-problem.js';
+export { type ResetsByChain, sentResetNumber } from './signing/resets/chain-resets.js';
 export { safetyMargin } from './signing/safety-margin.js';
 export { neverSignedBudget } from './signing/signer/chain-heights.js';
 export { beginBudget } from './signing/signer/height-budget.js';
 export type { HeightAlarm, Pause, SickMember, Signers } from './signing/status-types.js';
 export { RECORD_PAUSE } from './signing/storage/chain-record.js';
-export { RECORD_LIVES } from './signing/storage/lives-record.js';
 export {
   admissionRecord,
   changeRecord,
@@ -114,6 +117,7 @@ export {
   type RestoredStore,
 } from './signing/storage/records.js';
 export { assertKnownRecords, foldRecords } from './signing/storage/replay.js';
+export { RECORD_RESETS } from './signing/storage/resets-record.js';
 export { Ticker, type TickerDeps } from './signing/ticker.js';
 export type {
   Connection,

@@ -22,7 +22,7 @@ export function dial(
 ): NodeDialer {
   const dialer = createNodeDialer(
     { address, chainId: CHAIN, identityKeySeed: randomBytes(32), backend, ...options },
-    { clock: systemClock, logger: silentLogger, randomBytes },
+    { clock: systemClock, logger: silentLogger },
   );
   dialer.start();
   return dialer;

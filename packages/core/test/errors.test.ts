@@ -3,7 +3,7 @@
  * frame is dropped. An error from a defect in this cosigner leaves the core and ends the process.
  */
 
-import { SignBytesError } from '@quorumsign/sign-state';
+import { SignStateError } from '@quorumsign/sign-state';
 import { createRaft, type Message, RaftError } from 'raft-ts';
 import { describe, expect, it } from 'vitest';
 import { hashes } from '../../home/src/hashes.js';
@@ -17,7 +17,6 @@ import {
   type LogEntry_Kind,
   type RaftMessage,
 } from '../src/gen/cosigner/cosigner.js';
-import type { PeerInputErrorDetail } from '../src/signing/errors.js';
 import { readRequest } from '../src/signing/requests/read-request.js';
 import { encodeRaftMessage } from '../src/signing/wire/frame-codec.js';
 import { emptyFrame } from '../src/signing/wire/split-frame.js';
@@ -127,8 +126,8 @@ describe('a defect of this cosigner', () => {
           holdMsMax: 1,
         },
       );
-    const foreign = new SignBytesError({ code: 'EXTENSION_FOREIGN', problem: 'another vote' });
-    expect(read(foreign)).toBe(foreign);
+    const other = new SignStateError('EXTENSION_FOREIGN', 'another vote');
+    expect(read(other)).toBe(other);
     for (const defect of DEFECTS) expect(() => read(defect)).toThrow(defect);
   });
 });
@@ -143,7 +142,7 @@ describe('a frame of a peer', () => {
   const append = { type: 'append', previousIndex: 1n, commit: 0n, entries: [] } as const;
   const snapshot = { index: 1000n, term: 1n };
   const mark = { chainId: CHAIN, height: 1n, round: 0, step: 4, signBytes: NOTHING, durable: true };
-  const lies: [PeerInputErrorDetail['code'], string, (head: Head) => Uint8Array][] = [
+  const lies: [string, string, (head: Head) => Uint8Array][] = [
     ['FRAME_MALFORMED', 'premature EOF', () => Uint8Array.of(0x0a, 0x7f, 0x01)],
     [
       'FRAME_TOO_LONG',
@@ -205,7 +204,7 @@ describe('a frame of a peer', () => {
     expect(cluster.ask(follower, cluster.vote({ height: 2n })).kind).toBe('signed');
   });
 
-  const bad: [PeerInputErrorDetail['code'], (change: Uint8Array) => Uint8Array][] = [
+  const bad: [string, (change: Uint8Array) => Uint8Array][] = [
     ['FRAME_MALFORMED', (change) => encodeCeremony({ ...EMPTY, change, state: STATE }).subarray(0, 9)],
     ['STATE_REFUSED', (change) => encodeCeremony({ ...EMPTY, change, state: { ...STATE, position: undefined } })],
     ['DEAL_REFUSED', (change) => encodeCeremony({ ...EMPTY, change, deal: { chains: [] } })],

@@ -116,8 +116,8 @@ it('a first store is refused at every connection by who took part before it was 
   const deps = {
     own,
     outbox: { urgentFrame: () => ({}) },
-    lives: {},
-    view: { heardLives: () => [] },
+    resets: {},
+    view: { heardResets: () => [] },
     isConnected: () => false,
     marks: () => [],
     admitted: () => events.push('let in'),

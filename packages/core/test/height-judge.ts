@@ -1,5 +1,5 @@
 import { floorMark, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';
-import { Witnesses } from '../src/signing/readings/witnesses.js';
+import { HeightReadings } from '../src/signing/readings/height-readings.js';
 import { HeightSigns } from '../src/signing/requests/height-signs.js';
 import { ChainHeights } from '../src/signing/signer/chain-heights.js';
 import { type HeightBudget, heightBudgetRecord } from '../src/signing/storage/records.js';
@@ -20,7 +20,7 @@ export class Judge {
   signs!: HeightSigns;
   /** The signs of all alarms that were raised. */
   readonly alarms = new Set<string>();
-  readonly witnesses = new Witnesses(() => this.monotonicMs);
+  readonly heightReadings = new HeightReadings(() => this.monotonicMs);
   #result: ParsedSignBytes | undefined;
   #lookedMs = 0;
   readonly #hasMargin: boolean;
@@ -47,7 +47,7 @@ export class Judge {
       },
       restored,
     );
-    this.signs = new HeightSigns(this.heights, this.#hasMargin, this.witnesses);
+    this.signs = new HeightSigns(this.heights, this.#hasMargin, this.heightReadings);
   }
 
   /** Stops, and starts from its records when the wall clock shows so much more. */

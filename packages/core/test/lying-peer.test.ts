@@ -40,31 +40,36 @@ describe('a frame', () => {
 
   it('that is too large leaves as several, with the same items in the same order', () => {
     const sizeOf = (frame: Frame) => Frame.encode(frame).finish().length;
-    const withdrawn = fc.array(fc.bigInt({ min: 1n, max: 1n << 60n }), { maxLength: 40 });
+    const correctedFloors = fc.array(fc.bigInt({ min: 1n, max: 1n << 60n }), { maxLength: 40 });
     const replies = fc.array(fc.string({ maxLength: 60 }), { maxLength: 40 });
     fc.assert(
-      fc.property(withdrawn, replies, fc.integer({ min: 80, max: 400 }), (forwardWithdrawn, refused, bytesMax) => {
-        const shareReplies = refused.map((each, at) => ({
-          session: BigInt(at + 1),
-          shares: [],
-          refused: each,
-          refusal: Refusal.BY_RULE,
-        }));
-        const marks = { term: 3n, complete: true, marks: [] };
-        const frame = { ...emptyFrame(), forwardWithdrawn, shareReplies, marks };
-        const fragments = splitFrame(frame, bytesMax, sizeOf);
-        const things = (fragment: Frame) =>
-          fragment.shareReplies.length + fragment.forwardWithdrawn.length + (fragment.marks ? 1 : 0);
-        for (const fragment of fragments) expect(sizeOf(fragment) <= bytesMax || things(fragment) === 1).toBe(true);
-        expect(fragments.flatMap((fragment) => fragment.shareReplies)).toEqual(shareReplies);
-        expect(fragments.flatMap((fragment) => fragment.forwardWithdrawn)).toEqual(forwardWithdrawn);
-        expect(fragments.flatMap((fragment) => fragment.marks ?? [])).toEqual([marks]);
-        // The marks come after the shares, because a receiver processes them in this order.
-        const at = (has: (fragment: Frame) => boolean) => fragments.findLastIndex(has);
-        expect(at((fragment) => fragment.shareReplies.length > 0)).toBeLessThanOrEqual(
-          at((fragment) => fragment.marks !== undefined),
-        );
-      }),
+      fc.property(
+        correctedFloors,
+        replies,
+        fc.integer({ min: 80, max: 400 }),
+        (forwardWithdrawn, refused, bytesMax) => {
+          const shareReplies = refused.map((each, at) => ({
+            session: BigInt(at + 1),
+            shares: [],
+            refused: each,
+            refusal: Refusal.BY_RULE,
+          }));
+          const marks = { term: 3n, complete: true, marks: [] };
+          const frame = { ...emptyFrame(), forwardWithdrawn, shareReplies, marks };
+          const fragments = splitFrame(frame, bytesMax, sizeOf);
+          const things = (fragment: Frame) =>
+            fragment.shareReplies.length + fragment.forwardWithdrawn.length + (fragment.marks ? 1 : 0);
+          for (const fragment of fragments) expect(sizeOf(fragment) <= bytesMax || things(fragment) === 1).toBe(true);
+          expect(fragments.flatMap((fragment) => fragment.shareReplies)).toEqual(shareReplies);
+          expect(fragments.flatMap((fragment) => fragment.forwardWithdrawn)).toEqual(forwardWithdrawn);
+          expect(fragments.flatMap((fragment) => fragment.marks ?? [])).toEqual([marks]);
+          // The marks come after the shares, because a receiver processes them in this order.
+          const at = (has: (fragment: Frame) => boolean) => fragments.findLastIndex(has);
+          expect(at((fragment) => fragment.shareReplies.length > 0)).toBeLessThanOrEqual(
+            at((fragment) => fragment.marks !== undefined),
+          );
+        },
+      ),
     );
   });
 

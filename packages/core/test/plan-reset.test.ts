@@ -4,7 +4,7 @@ import { Admission, LogEntry } from '../src/gen/cosigner/cosigner.js';
 import { planReset, type ResetClaim, type ResetVerdict } from '../src/recovery/reset.js';
 import type { ResetEvidence } from '../src/recovery/reset-evidence.js';
 import { encodeIntent } from '../src/signing/replication/entry-data.js';
-import { LIVES_APART_MAX } from '../src/signing/resets/chain-lives.js';
+import { RESETS_APART_MAX } from '../src/signing/resets/chain-resets.js';
 import { NO_RECORD, storedRecord } from '../src/signing/storage/chain-record.js';
 import { admissionRecord, markRecord, RECORD_ENTRY } from '../src/signing/storage/records.js';
 import { foldRecords } from '../src/signing/storage/replay.js';
@@ -16,7 +16,7 @@ import { voteOf } from './epochs/epoch-cluster.js';
 function reset(disk: CoreRecord[], claim: Partial<ResetClaim> = {}, shown?: ResetEvidence): ResetVerdict {
   const verdict = planReset(
     foldRecords(disk),
-    { chainId: CHAIN, floor: undefined, life: 1, nowMs: 7, ...claim },
+    { chainId: CHAIN, floor: undefined, resetNumber: 1, nowMs: 7, ...claim },
     shown,
   );
   if (verdict.kind === 'plan') disk.push(...verdict.records);
@@ -25,7 +25,7 @@ function reset(disk: CoreRecord[], claim: Partial<ResetClaim> = {}, shown?: Rese
 
 function resetOnce(claim: Partial<ResetClaim> = {}): CoreRecord[] {
   const disk = [markRecord(markAt(900n))];
-  expect(reset(disk, claim)).toMatchObject({ from: 0, life: 1, forgets: 900n, earlierMs: 0 });
+  expect(reset(disk, claim)).toMatchObject({ from: 0, resetNumber: 1, forgets: 900n, earlierMs: 0 });
   return disk;
 }
 
@@ -34,8 +34,8 @@ function markOf(disk: readonly CoreRecord[]): MarkRecord | undefined {
 }
 
 describe('planReset', () => {
-  it('stays in the life when it is run again after a kill', () => {
-    expect(reset(resetOnce())).toMatchObject({ from: 1, life: 1, forgets: undefined, mark: undefined });
+  it('keeps its reset number when it is run again after a kill', () => {
+    expect(reset(resetOnce())).toMatchObject({ from: 1, resetNumber: 1, forgets: undefined, mark: undefined });
   });
 
   it('corrects the floor of the reset before, up and down', () => {
@@ -46,27 +46,32 @@ describe('planReset', () => {
       [undefined, 50n],
       [0n, undefined],
     ]) {
-      expect(reset(disk, { floor })).toMatchObject({ life: 1 });
+      expect(reset(disk, { floor })).toMatchObject({ resetNumber: 1 });
       expect(markOf(disk)?.height).toBe(height);
     }
   });
 
   it('lowers no other floor within a life, because that may hide votes', () => {
     const disk = [...resetOnce({ floor: 5n }), markRecord(floorMark(80n, CHAIN, 1))];
-    expect(reset([...disk], { life: 1, floor: 5n })).toMatchObject({ mark: { height: 80n } });
-    expect(reset(disk, { life: 2, floor: 5n })).toMatchObject({ life: 2, mark: { height: 5n } });
+    expect(reset([...disk], { resetNumber: 1, floor: 5n })).toMatchObject({ mark: { height: 80n } });
+    expect(reset(disk, { resetNumber: 2, floor: 5n })).toMatchObject({ resetNumber: 2, mark: { height: 5n } });
   });
 
   it('names the votes that a later run forgets, also those that only the log knows', () => {
     const data = encodeIntent(parseSignBytes(voteOf(7n)), 1);
     const entry = { type: RECORD_ENTRY, payload: LogEntry.encode({ index: 1n, term: 1n, data, kind: 0 }).finish() };
     for (const vote of [markRecord(markAt(7n)), entry])
-      expect(reset([...resetOnce(), vote], { life: 2 })).toMatchObject({ from: 1, life: 2, forgets: 7n, earlierMs: 7 });
+      expect(reset([...resetOnce(), vote], { resetNumber: 2 })).toMatchObject({
+        from: 1,
+        resetNumber: 2,
+        forgets: 7n,
+        earlierMs: 7,
+      });
   });
 
   it('forgets nothing if the store has the wanted number already', () => {
     const disk = [...resetOnce(), markRecord(markAt(7n))];
-    expect(reset(disk, { life: 1 })).toMatchObject({ life: 1, forgets: undefined });
+    expect(reset(disk, { resetNumber: 1 })).toMatchObject({ resetNumber: 1, forgets: undefined });
     expect(markOf(disk)).toEqual(markAt(7n));
   });
 
@@ -77,14 +82,14 @@ describe('planReset', () => {
   });
 
   it.each([
-    ['a life whose mark it may have dropped', { life: 2 + LIVES_APART_MAX }, 'TOO_FAR'],
-    ['the way back from a life with votes', { life: 0 }, 'SIGNED_SINCE'],
+    ['a reset number whose mark it may have dropped', { resetNumber: 2 + RESETS_APART_MAX }, 'TOO_FAR'],
+    ['the way back from a reset number with votes', { resetNumber: 0 }, 'SIGNED_SINCE'],
   ])('refuses %s', (_, claim, code) => {
     expect(reset([...resetOnce(), markRecord(markAt(7n))], claim)).toMatchObject({ refusal: { code } });
   });
 
   it('goes as far as it keeps marks', () => {
-    expect(reset(resetOnce(), { life: 1 + LIVES_APART_MAX })).toMatchObject({ kind: 'plan' });
+    expect(reset(resetOnce(), { resetNumber: 1 + RESETS_APART_MAX })).toMatchObject({ kind: 'plan' });
   });
 });
 
@@ -110,26 +115,26 @@ describe('beside a chain that makes blocks', () => {
   it('a floor that has let a reset pass is not taken back while the chain shows those votes', () => {
     const again = (claim: Partial<ResetClaim>, shown = chain(900n, 0)) => {
       const disk = voted();
-      reset(disk, { life: 1, floor: 900n, nowMs: VOTED_MS + 5000 });
+      reset(disk, { resetNumber: 1, floor: 900n, nowMs: VOTED_MS + 5000 });
       return reset(disk, claim, shown);
     };
-    for (const claim of [{ floor: 5n }, { life: 1, floor: 0n }, { life: 2 }])
+    for (const claim of [{ floor: 5n }, { resetNumber: 1, floor: 0n }, { resetNumber: 2 }])
       expect(again(claim)).toMatchObject({ refusal: { code: 'CHAIN_GOES_ON', height: 900n } });
-    for (const claim of [{ life: 1 }, { life: 0 }, { floor: 5n, forgets: 900n }])
+    for (const claim of [{ resetNumber: 1 }, { resetNumber: 0 }, { floor: 5n, forgets: 900n }])
       expect(again(claim, chain(950n, 60_000)).kind).toBe('plan');
     expect(again({ floor: 5n }, chain(20n, 60_000))).toMatchObject({ mark: { height: 5n } });
   });
 
   it('a member that missed a reset catches up beside the running chain', () => {
     for (const shown of [chain(5n, 0), chain(880n, 60_000), passed(60_000)])
-      expect(reset(voted(), { life: 1 }, shown)).toMatchObject({ life: 1, mark: undefined });
+      expect(reset(voted(), { resetNumber: 1 }, shown)).toMatchObject({ resetNumber: 1, mark: undefined });
   });
 
   it.each([
-    ['the number that the store has', { life: 0 }],
-    ['a rollback to the last vote that the chain has kept', { life: 1, floor: 890n }],
-    ['the word that those votes are of a chain that has ended', { life: 1, forgets: 900n }],
-    ['a far floor that is named twice', { life: 1, floor: 9000n, accepts: 9000n }],
+    ['the number that the store has', { resetNumber: 0 }],
+    ['a rollback to the last vote that the chain has kept', { resetNumber: 1, floor: 890n }],
+    ['the word that those votes are of a chain that has ended', { resetNumber: 1, forgets: 900n }],
+    ['a far floor that is named twice', { resetNumber: 1, floor: 9000n, accepts: 9000n }],
   ])('takes %s', (_, claim) => {
     expect(reset(voted(), claim, chain(890n, -10_000)).kind).toBe('plan');
   });
@@ -144,9 +149,9 @@ describe('the entry of a chain that is reset', () => {
 
   it('has its floor covered by an earlier life, however many follow', () => {
     const disk: CoreRecord[] = [];
-    for (let life = 1; life <= 2 + LIVES_APART_MAX; life++) {
-      expect(reset(disk, { life, configuredFloor: 5000n })).toMatchObject({ mark: undefined });
-      expect([...(foldRecords(disk).lives?.get(CHAIN)?.others.values() ?? [])]).toMatchObject([{ height: 5000n }]);
+    for (let resetNumber = 1; resetNumber <= 2 + RESETS_APART_MAX; resetNumber++) {
+      expect(reset(disk, { resetNumber, configuredFloor: 5000n })).toMatchObject({ mark: undefined });
+      expect([...(foldRecords(disk).resets?.get(CHAIN)?.others.values() ?? [])]).toMatchObject([{ height: 5000n }]);
     }
   });
 

@@ -2,20 +2,20 @@
 
 import type { Logger } from '@quorumsign/base';
 import type { BadChain } from '@quorumsign/home';
-import type { ConsoleBadChain } from './status/status.js';
+import type { BadChainJson } from './status/status-schema.js';
 
 /** Every cosigner gets these texts from every other one. The log has them whole. */
 const PROBLEM_CHARACTERS_MAX = 500;
 
 export class ChainProblems {
   readonly #logger: Pick<Logger, 'info' | 'error'>;
-  #all: readonly ConsoleBadChain[] = [];
+  #all: readonly BadChainJson[] = [];
 
   constructor(logger: Pick<Logger, 'info' | 'error'>) {
     this.#logger = logger;
   }
 
-  get all(): readonly ConsoleBadChain[] {
+  get all(): readonly BadChainJson[] {
     return this.#all;
   }
 
@@ -44,6 +44,6 @@ export class ChainProblems {
   }
 }
 
-export function verdictOf({ chainId, served }: Pick<ConsoleBadChain, 'chainId' | 'served'>): string {
+export function verdictOf({ chainId, served }: Pick<BadChainJson, 'chainId' | 'served'>): string {
   return `${chainId} ${served ? 'keeps its old settings' : 'IS NOT SERVED'}`;
 }

@@ -15,7 +15,7 @@ interface LoadHomeOptions {
   readonly now: Date;
 }
 
-/** Without the shares (`load-shares.ts`). @throws PkiError, KeystoreError; Problem `FILE` */
+/** Without the shares (`load-shares.ts`). @throws Problem `certificate`, `key`, `FILE` */
 export async function loadHome({
   home,
   config,

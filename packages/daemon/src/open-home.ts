@@ -38,6 +38,7 @@ import {
   needsPassphrase,
   passphraseCommandOf,
   readAdmission,
+  removedFromCluster,
   restoredText,
   staleFileWarnings,
   type UndoIfLocked,
@@ -79,8 +80,8 @@ export interface OpenHome {
 }
 
 /**
- * @throws Problem, KeystoreError, PkiError, StoreError, FrostError; PeerError, ConsoleError,
- *   PrivvalError if a port is in use
+ * @throws Problem, Problem `key`, `certificate`, `store`, FrostError; Problem `link`, `socket`,
+ *   Problem `node` if a port is in use
  */
 export async function openHome(options: OpenHomeOptions, context: HomeContext): Promise<OpenHome> {
   const { home, from, config, logger, bad } = options;
@@ -103,7 +104,7 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
       // The process may have ended before it had destroyed them.
       const passedOn = keysPassedOn(changeThatRemoved(store.recovered.records)).map(addressOf);
       const kept = (await removeSpentShares(homePaths(home).shares, passedOn)).map(keptText);
-      throw new Problem({ code: 'REMOVED', cosigner, epoch: changes.left, kept });
+      throw removedFromCluster(cosigner, changes.left, kept);
     }
     if (from !== undefined && epoch.number > 0) undoAdded = await copyAddedShares({ from, home, config }, epoch, bad);
     await checkPorts(good(config), bad);
@@ -162,7 +163,7 @@ async function assertKeyless(
   if (!marks.some((mark) => mark.chainId === chainId)) return;
   await assertNotLeftBehind(folder, chainId);
   const problem = `${cosigner} has signed for ${chainId}, and its share is gone; copy it into shares/ from the backup of this home. No other key is made`;
-  throw new Problem({ code: 'HOME', problem });
+  throw new Problem('HOME', problem);
 }
 
 /**
@@ -176,7 +177,7 @@ async function assertClear({ home, config, passphraseFile }: OpenHomeOptions, co
   if (given === undefined && config.keys.passphraseCommand === undefined) return;
   const problem =
     'shares/home.key is missing, with which new shares are encrypted; copy shares/ of this home again, as cluster create made it. Without a passphrase, new shares are stored in the clear';
-  throw new Problem({ code: 'HOME', problem });
+  throw new Problem('HOME', problem);
 }
 
 /** @returns undefined if no share is encrypted */

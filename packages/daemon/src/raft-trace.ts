@@ -28,7 +28,7 @@ export function openRaftTrace(path: string, ended: (reason: string) => void): Ra
     file = openSync(path, 'a', 0o600);
   } catch (cause) {
     const problem = `Raft's trace cannot be appended here (${messageOf(cause)}); check --raft-trace`;
-    throw new Problem({ code: 'FILE', path, problem }, { cause });
+    throw new Problem('FILE', problem, { place: path, cause });
   }
   let hasEnded = false;
   const write = (line: string): void => {

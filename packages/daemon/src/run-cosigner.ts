@@ -3,7 +3,7 @@
  * After such a signal, it first hands over its leadership.
  */
 
-import { Problem } from '@quorumsign/base';
+import { isProblem } from '@quorumsign/base';
 import {
   assertNotRetired,
   assertNotRootIn,
@@ -29,7 +29,7 @@ const PAUSED_POLL_MS = 60_000;
 
 type Prepared = Omit<Startup, 'lifecycle' | 'stopReason'> & { readonly logger: ReturnType<typeof createLogger> };
 
-/** @returns the exit code. @throws Problem, KeystoreError, PkiError, StoreError, FrostError */
+/** @returns the exit code. @throws Problem, Problem `key`, `certificate`, `store`, FrostError */
 export async function runCosigner(
   options: DaemonOptions,
   context: DaemonContext,
@@ -131,6 +131,6 @@ function whenResolved(promise: Promise<unknown>, callback: () => void): () => vo
 
 /** A stop while the secret store is asked is no failure. */
 function unlessStopped(error: unknown): undefined {
-  if (error instanceof Problem && error.detail.code === 'PASSPHRASE_COMMAND' && error.detail.isStopped) return;
+  if (isProblem(error, 'PASSPHRASE_COMMAND') && error.facts.isStopped) return;
   throw error;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { awaitQuiet, type NoQuiet, type QuietDeps } from '../src/chain/await-quiet.js';
-import { EndpointError } from '../src/chain-watch/problem.js';
+import { rpcFailed } from '../src/chain-watch/trouble.js';
+import { awaitQuiet, type NoQuiet, type QuietDeps } from '../src/readings/await-quiet.js';
 import { World } from './chain-watch/world.js';
 
 /** The signer has signed all 60 blocks so far. */
@@ -76,7 +76,7 @@ it('is not held up by endpoints that lag, lie or go down', async () => {
   world.endpoint('liar').faults = { shift: 900 };
   const named: string[] = [];
   const turn = (): void => {
-    world.errors.set('down', new EndpointError('down', 'it cannot be reached'));
+    world.errors.set('down', rpcFailed('down', 'it cannot be reached'));
     world.chain.add('missed');
   };
   expect(await wait(world, turn, { lagging: (names) => named.push(...names) })).toBe(63n);

@@ -10,6 +10,7 @@ import { type Config, homePaths, parseConfig, takeSnapshot } from '@quorumsign/h
 import { listDiskShares, writeShare } from '@quorumsign/home/keystore';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { storeBackup } from '../../home/src/backup/directory.js';
+import { manifestPart } from '../../home/src/backup/known-records.js';
 import {
   hasBackupOf,
   isBackupRequired,
@@ -18,7 +19,6 @@ import {
   stampOfBackupRecord,
   unrecordedShares,
 } from '../../home/src/backup/record.js';
-import { manifestPart } from '../../home/src/backup/standings.js';
 import { generateHomeKey } from '../../home/src/keystore/home-key.js';
 import { type BackedUp, BackupWatch } from '../src/backup/backup-watch.js';
 
@@ -243,7 +243,7 @@ describe('the watch', () => {
     const watched = new Watched(automatic);
     await watched.pass(1);
     // Without a store, the holds of a home are in this file.
-    const standing = { chainId: 'one', life: 0, resetMs: 0, earlier: [], hold: 'operator', number: 3 } as const;
+    const standing = { chainId: 'one', resetNumber: 0, resetMs: 0, earlier: [], hold: 'operator', number: 3 } as const;
     await writeFile(join(home, 'backup.json'), JSON.stringify(manifestPart([standing])));
     watched.own = { epoch: 1, chains: [{ ...ONE, pause: { cause: 'operator' } as never }] };
     expect(await watched.pass(0)).toMatchObject({ current: false });

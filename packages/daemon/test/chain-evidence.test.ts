@@ -1,14 +1,14 @@
 import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { expect, it } from 'vitest';
-import { Evidence } from '../src/chain/testimony.js';
+import { Evidence } from '../src/readings/evidence.js';
 
 const CHAIN = 'hub-4';
 
 it('precommits wait until every endpoint has answered, and follow the heights', () => {
   const told: string[] = [];
-  const sight = {
+  const sink = {
     precommitSeen: () => void told.push('precommit'),
-    witnessed: (_chainId: string, { readings }: { readings: readonly object[] }) =>
+    heightsSeen: (_chainId: string, { readings }: { readings: readonly object[] }) =>
       void told.push(`${readings.length} live`),
     resume: async () => {},
   };
@@ -16,7 +16,7 @@ it('precommits wait until every endpoint has answered, and follow the heights', 
     precommit: (seen) => evidence.precommit(seen),
     changed: (chainId) => evidence.changed(chainId),
   });
-  const evidence: Evidence = new Evidence(sight, watch);
+  const evidence: Evidence = new Evidence(sink, watch);
   const endpoints = ['old', 'new'].map((name) => ({ name, url: name, caPem: undefined, headers: {} }));
   watch.set([{ chainId: CHAIN, endpoints, publicKeys: [] }]);
   const bytes = new Uint8Array();

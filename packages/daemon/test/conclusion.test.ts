@@ -5,13 +5,12 @@ import type { HistoryEntry } from '@quorumsign/home/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it } from 'vitest';
-import { askForBlock, type BlockReport, readBlock } from '../src/chain/block-question.js';
-import { BlockTally, haltOf } from '../src/chain/block-tally.js';
-import { answerOther } from '../src/cluster/others.js';
-import { concludeHeight } from '../src/explain/conclusion.js';
+import { askForBlock, type BlockReport, readBlock } from '../src/explain/block-question.js';
 import { explanationOf } from '../src/explain/explanation.js';
-import { renderStatus, validatorAddress } from '../src/status/status.js';
-import { PUBLIC_KEY, sampleStatus } from './status/sample-status.js';
+import { BlockTally, haltOf } from '../src/health/block-tally.js';
+import type { HeightReport } from '../src/history/questions.js';
+import { answerOther } from '../src/peer-questions/others.js';
+import { sampleStatus } from './status/sample-status.js';
 
 const NOON = '2026-01-01T12:00:00.000Z';
 const OURS = Buffer.alloc(64, 1).toString('base64');
@@ -34,6 +33,11 @@ function asked(kind: string, { ms = 6, round = 0, isNil = false, step = 'precomm
   return { n: 1, at: NOON, after: '', kind, ...request, signature: OURS, reason: 'the reason' } as HistoryEntry;
 }
 
+function concludeHeight(height: bigint, told: HeightReport[], block: BlockReport) {
+  const { onChain } = explanationOf({ chain: 'one', height: `${height}` }, { told, block }, new Date(NOON)).facts;
+  return { fault: onChain?.fault, text: onChain?.text };
+}
+
 const missed = { inclusion: 'missed', round: 0 } as const;
 const signed = { inclusion: 'signed', round: 0 } as const;
 const decidedAt = (time) => ({ ...missed, lastPrecommitAt: `2026-01-01T${time}.000Z` });
@@ -48,7 +52,7 @@ it.each<[BlockReport, HistoryEntry[], string | null, string]>([
   [signed, [asked('signed', { isNil: true })], null, 'no history has that signature'],
   [{ ...signed, signature: 'other' }, [asked('signed')], null, 'no history has that signature'],
   [{ ...signed, signature: 'other' }, [asked('signed')], null, 'may have DOUBLE SIGNED'],
-  [missed, [asked('signed')], 'node', 'signed in 6 ms, but not in the commit. The node or its network'],
+  [missed, [asked('signed')], 'node', 'signed in 6 ms, but not in the commit. Cause: the node or its network'],
   [missed, [asked('signed', { isNil: true })], 'node', 'signed for nil in 6 ms, but not in the commit'],
   [{ ...missed, round: 1 }, [asked('signed')], 'node', 'is of round 0, and the block was decided in round 1'],
   [{ ...missed, lastPrecommitAt: '2026-01-01T11:59:57.000Z' }, [asked('signed')], 'node', 'asked 3.0 s after the last'],
@@ -56,14 +60,14 @@ it.each<[BlockReport, HistoryEntry[], string | null, string]>([
     missed,
     [asked('given-up', { ms: 2500 }), asked('signed')],
     'cluster',
-    'in 2.5 s, but not in the commit. The cluster was too slow: the reason',
+    'in 2.5 s, but not in the commit: the reason. Cause: the cluster was too slow',
   ],
   [missed, [asked('refused')], 'cluster', 'the precommit was refused by the cluster: the reason'],
   [missed, [asked('given-up', { step: 'prevote' })], 'cluster', 'the prevote was not signed in time: the reason'],
   [missed, [asked('signed', { step: 'prevote', ms: 4000 })], 'cluster', 'the cluster took 4.0 s for the prevote'],
   [decidedAt('11:59:50'), slowProposal, 'cluster', 'the cluster took 20.0 s for the proposal'],
-  [decidedAt('11:59:30'), slowProposal, 'node', 'It was behind'],
-  [decidedAt('12:00:10'), slowProposal, 'node', 'The node or its network lost the vote'],
+  [decidedAt('11:59:30'), slowProposal, 'node', 'the node was behind'],
+  [decidedAt('12:00:10'), slowProposal, 'node', 'the node or its network lost the vote'],
   [decidedAt('12:00:02'), slowProposal.slice(0, 1), 'cluster', 'the cluster took 20.0 s'],
   [{ ...missed, round: 3 }, slowProposal, 'node', 'decided in round 3'],
   [
@@ -80,7 +84,7 @@ it.each<[BlockReport, HistoryEntry[], string | null, string]>([
       asked('signed'),
     ],
     'node',
-    'It was behind',
+    'the node was behind',
   ],
   [missed, [asked('abandoned')], 'node', 'when the node left, after 6 ms'],
   [missed, [asked('signed', { step: 'prevote' })], 'node', 'no node asked for the precommit'],
@@ -119,8 +123,8 @@ describe('explain does not guess', () => {
         ...asked('given-up', { step }),
         reason,
       }));
-      expect(explain(missed, [...waits, late]).facts.onChain?.text).toBe(
-        `not in the commit: the ${step} was not signed in time: the disk of beta hangs; no leader`,
+      expect(explain(missed, [...waits, late]).facts.onChain?.text).toContain(
+        `not in the commit: the ${step} was not signed in time: the disk of beta hangs; no leader. Cause: too few`,
       );
     }
     expect(explain(signed, [{ n: 1, at: NOON, after: '', kind: 'gap', events: 2 }, late]).facts.onChain).toMatchObject({
@@ -151,7 +155,7 @@ describe('explain does not guess', () => {
   it.each([[[]], [[asked('signed')]]])('blames no node at a halt height', (entries) => {
     const { text } = explain({ inclusion: null, problem: 'none', haltedAt: '11', upgrade: 'v2' }, entries);
     expect(text.split('\n')[1]).toContain('stay at height 11. The chain stops there for the upgrade "v2"');
-    expect(text).not.toMatch(/look at the node|its own log/);
+    expect(text).not.toMatch(/look at the node|its own log/i);
   });
 
   it('blames no node for a block that many missed, but still names a refusal', () => {
@@ -215,12 +219,13 @@ describe('the block of a height', () => {
     const watch = new ManualChainWatch();
     watch.showBlock(question.chain, 12n, 'signed');
     watch.onRequest = () => ({ result, endpoint: 'rpc' });
-    return { watch, clock, status: () => sampleStatus({ chains: new BlockTally(watch).addTo(sampleStatus().chains) }) };
+    const onChain = new BlockTally(watch).onChain(question.chain);
+    return { watch, clock, status: () => ({ chains: sampleStatus().chains.map((each) => ({ ...each, onChain })) }) };
   };
   const commit = (signature: string, timestamp: string) => {
     const signatures = [
       { validator_address: '', timestamp: '0001-01-01T00:00:00Z', signature: null },
-      { validator_address: validatorAddress(PUBLIC_KEY), timestamp, signature },
+      { validator_address: sampleStatus().chains[0]?.address, timestamp, signature },
     ];
     return { signed_header: { commit: { height: '12', round: 2, signatures } } };
   };
@@ -238,7 +243,7 @@ describe('the block of a height', () => {
         ...beta,
         watch: new ManualChainWatch(),
         cosigner,
-        others: async () => [{ name: 'beta', status: renderStatus(status) }],
+        others: async () => [{ name: 'beta', status: status }],
       });
     expect(await ask(beta.status())).toMatchObject({
       inclusion: 'signed',
@@ -298,8 +303,8 @@ it('an outage says when a cosigner was stopped, if that was the last thing befor
 
 it.each([
   [310, '11:59:59', 'cluster', 'waited 620 ms for its votes at gamma'],
-  [310, '11:59:54', 'node', 'The node or its network'],
-  [40, '11:59:59', 'node', 'The node or its network'],
+  [310, '11:59:54', 'node', 'the node or its network'],
+  [40, '11:59:59', 'node', 'the node or its network'],
 ])('votes of %d ms are judged by the block time: the height before at %s', (ms, time, fault, text) => {
   const prevote = asked('signed', { step: 'prevote', ms });
   const entries = [{ ...prevote, height: '11', at: `2026-01-01T${time}.000Z` }, prevote, asked('signed', { ms })];

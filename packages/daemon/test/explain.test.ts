@@ -7,10 +7,10 @@ import { silentLogger, systemClock } from '@quorumsign/base';
 import { type HistoryEvent, HistoryWriter } from '@quorumsign/home/history';
 import { expect, it, onTestFinished } from 'vitest';
 import { holdText } from '../../core/src/signing/holds/gate-words.js';
-import type { BlockReport } from '../src/chain/block-question.js';
-import { decodeMessage } from '../src/cluster/question-format.js';
+import type { BlockReport } from '../src/explain/block-question.js';
 import { explanationOf } from '../src/explain/explanation.js';
 import { answerQuestion, askForHeight } from '../src/history/questions.js';
+import { decodeMessage } from '../src/peer-questions/question-format.js';
 
 type Timed = readonly [seconds: number, event: HistoryEvent];
 

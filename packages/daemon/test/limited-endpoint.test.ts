@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
-import { hasOutrunEndpoints } from '../src/chain/outrun.js';
-import { testimonyOf } from '../src/chain/shown-blocks.js';
+import { hasOutrunEndpoints } from '../src/health/validator-watch.js';
+import { readingsOf } from '../src/readings/live-readings.js';
 import { PLAIN, statusOf } from './watched-chain.js';
 
 const LIVE = { name: 'a', state: 'live', height: '300' };
@@ -14,8 +14,8 @@ function findings(more) {
   return judged(statusOf('alpha', { ...PLAIN, onChain })).findings.map(({ code }) => code);
 }
 
-it('is no witness for a floor while it owes commits', () => {
-  const readings = (unread) => testimonyOf({ endpoints: [{ ...LIVE, height: 300n, unread }] }).readings;
+it('gives no reading for a floor while it owes commits', () => {
+  const readings = (unread) => readingsOf({ endpoints: [{ ...LIVE, height: 300n, unread }] }).readings;
   expect([readings(undefined).length, readings(3).length]).toEqual([1, 0]);
 });
 
@@ -24,8 +24,7 @@ it('is a finding when it owes more than a start reads back', () => {
 });
 
 it('says nothing of the validator once the cluster has voted beyond it', () => {
-  const outrun = (state, height) =>
-    hasOutrunEndpoints({ mark: { height, round: 0 }, onChain: { endpoints: [{ ...LIVE, state }] } });
+  const outrun = (state, height) => hasOutrunEndpoints({ height, round: 0 }, { endpoints: [{ height: 300n, state }] });
   expect([outrun('stale', 5000n), outrun('stale', 301n), outrun('live', 310n)]).toEqual([true, false, false]);
 });
 

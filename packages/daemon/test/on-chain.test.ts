@@ -2,16 +2,22 @@
 
 import { describe, expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
+import { leftBehindProblem } from '../../core/src/signing/readings/left-behind.js';
+import { createMetrics } from '../src/status/metrics.js';
 import { RPC, STANDBY, watching } from './watched-chain.js';
-import { CHAIN, NAMES, WatchedCluster } from './watched-cluster.js';
+import { CHAIN, NAMES, NODES, SECONDS_MAX, voting, WatchedCluster } from './watched-cluster.js';
 
 describe('a silence', () => {
   it.each([
-    { letters: 's'.repeat(40), state: 'live', words: /The chain is at height 141, .* its nodes ask for no votes/ },
-    { letters: 'o'.repeat(40), state: 'live', words: /is not in the active set at height 140/ },
-    { letters: 's'.repeat(11), state: 'stale', words: /No RPC endpoint has a block above height 112/ },
-    { letters: 's', state: 'stale', words: /See whether it is stuck/ },
-    { letters: 'o', state: 'failing', words: /See whether it is stuck/ },
+    {
+      letters: 's'.repeat(40),
+      state: 'live',
+      words: /its nodes ask for no votes, although the chain is at height 141/,
+    },
+    { letters: 'o'.repeat(40), state: 'live', words: /is not in the active set.*whether it is jailed/ },
+    { letters: 's'.repeat(11), state: 'stale', words: /no RPC endpoint has a block above height 112/ },
+    { letters: 's', state: 'stale', words: /it may be stuck/ },
+    { letters: 'o', state: 'failing', words: /it may be stuck/ },
   ] as const)('is explained by an endpoint, and never hidden: %#', async ({ letters, state, words }) => {
     const cluster = new WatchedCluster();
     await cluster.pass(12, () => cluster.vote());
@@ -20,11 +26,32 @@ describe('a silence', () => {
     const { onChain } = chain();
     if (onChain !== undefined) cluster.onChain.set('beta', onChain);
     await cluster.pass(36);
-    for (const name of NAMES)
-      expect(cluster.status(name).chains[0]?.silence).toMatchObject({
-        cause: 'not-asked',
-        text: expect.stringMatching(words),
-      });
+    for (const name of NAMES) {
+      const [{ cause, next, ...finding }] = judged(cluster.status(name), {
+        others: await cluster.others(name),
+      }).findings;
+      expect(finding).toMatchObject({ code: 'no-votes', reason: 'not-asked', hiddenBy: undefined });
+      expect(`${cause} ${next}`).toMatch(words);
+    }
+  });
+
+  it('pages when the endpoints have every vote refused as left behind, however well their blocks look', async () => {
+    const cluster = await voting();
+    const { onChain } = watching('s'.repeat(900)).chain();
+    for (const name of NAMES) cluster.onChain.set(name, onChain);
+    await cluster.pass(SECONDS_MAX, () => {
+      const { code, text } = leftBehindProblem({ chainId: CHAIN, height: ++cluster.height });
+      cluster.refuse(cluster.height, NODES[0], { code, reason: text });
+    });
+    for (const name of NAMES) {
+      const status = judged(cluster.status(name), { others: await cluster.others(name) });
+      const detail = expect.stringContaining('the endpoints are wrong: correct rpc');
+      expect(status.findings[0]).toMatchObject({ code: 'no-votes', severity: 'critical', detail, hiddenBy: undefined });
+      // These two are the condition of the alert NoVotes.
+      const metrics = await createMetrics({ processMetrics: false }).render(status);
+      expect(metrics).toMatch(/^quorumsign_silence\{.*cause="refused"\} 1$/m);
+      expect(metrics).not.toContain('quorumsign_hidden{code="no-votes"');
+    }
   });
 
   function votedFor() {

@@ -7,7 +7,7 @@ it.each([
   ['sss', 103n, /quorumsign resume/],
 ])('a paused chain with the blocks %s, signed here up to %i, says %s', (blocks, height, words) => {
   const pause = { cause: 'operator', text: 'paused' };
-  const chain = watching(blocks).chain({ pause, mark: { height, round: 0, step: 'precommit' } });
+  const chain = watching(blocks).chain({ pause, height: String(height) });
   const { detail, next } = statusOf('alpha', chain).findings.find(({ code }) => code === 'paused');
   expect(`${detail} ${next}`).toMatch(words);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { answerOther } from '../src/cluster/others.js';
-import { encodeMessage } from '../src/cluster/question-format.js';
+import { answerOther } from '../src/peer-questions/others.js';
+import { encodeMessage } from '../src/peer-questions/question-format.js';
 
 const never = () => expect.unreachable();
 const own = { history: '', status: never, now: never, block: never, nextKeys: never };

@@ -12,7 +12,7 @@ it.each([
   nowMs = 25_000;
   if (votes) watch.ended(request, 'signed', 'prevote');
   watch.ended(request, 'given-up', undefined);
-  const [{ firstAgeMs, lastAgeMs }] = watch.addTo([{ chainId: 'main-1', publicKey: new Uint8Array(32) }])[0].refusals
+  const [{ firstAgeMs, lastAgeMs }] = watch.report({ chainId: 'main-1', publicKey: new Uint8Array(32) }, false).refusals
     .open;
   expect(firstAgeMs - lastAgeMs).toBe(spanMs);
 });

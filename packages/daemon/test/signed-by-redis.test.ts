@@ -40,11 +40,11 @@ describe('the signed messages in Redis', () => {
 
   it('is asked for under the reset number of the store, so that an old one lifts nothing', async () => {
     const marks = [{ ...parseSignBytes(vote(1n)), signBytes: undefined, timeMs: 0 }];
-    const lives = new Map([[CHAIN, { life: 1, others: new Map(), resetMs: 1, floor: 0n, batches: 1 }]]);
+    const resets = new Map([[CHAIN, { resetNumber: 1, others: new Map(), resetMs: 1, floor: 0n, batches: 1 }]]);
     const readSigned = async ([wanted]: readonly { reset?: number | undefined }[]) => [
       entry(vote(wanted?.reset === 1 ? 7n : 100n)),
     ];
-    const found = await signedByRedis({ readSigned }, { shareSet, marks, lives, now: NOW, logger: silentLogger });
+    const found = await signedByRedis({ readSigned }, { shareSet, marks, resets, now: NOW, logger: silentLogger });
     expect(found.get(CHAIN)?.height).toBe(7n);
   });
 
@@ -54,7 +54,7 @@ describe('the signed messages in Redis', () => {
 
   it.each([
     ['made', (ms) => ({ heights: new Map([[CHAIN, neverSignedBudget(ms)]]) })],
-    ['reset', (ms) => ({ lives: new Map([[CHAIN, { life: 1, resetMs: ms }]]) })],
+    ['reset', (ms) => ({ resets: new Map([[CHAIN, { resetNumber: 1, resetMs: ms }]]) })],
   ])('counts for such a store if its signed time is after the store was %s', async (_, begun) => {
     const thread = { readSigned: async () => [entry(vote(100n))] };
     const count = async (ms) =>

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { HistoryEvent } from '@quorumsign/home/history';
 import { floorMark } from '@quorumsign/sign-state';
 import { afterAll, describe, expect, it } from 'vitest';
+import { judged } from '../../../test/support/judged-status.mjs';
 import { CHAIN, NAMES, type Name, NODES, SECONDS_MAX, voting, WatchedCluster } from './watched-cluster.js';
 import { writeHistory } from './write-history.js';
 
@@ -107,14 +108,15 @@ describe('a silence', () => {
   });
 
   it.each([
-    ['away', 'its relay is away. See whether the relay runs'],
-    ['node-away', 'cannot reach the node. See whether the node runs'],
+    ['away', /its relay is away.*Start the relay/],
+    ['node-away', /cannot reach the node.*Start the node/],
   ])('says what is missing behind a relay: %s', async (relay, words) => {
     const cluster = await voting();
     cluster.served.clear();
     cluster.relay = relay;
     await cluster.pass(SECONDS_MAX);
-    expect(JSON.stringify(await cluster.others('alpha'))).toContain(words);
+    const [{ detail, next }] = judged(cluster.status('alpha'), { others: await cluster.others('alpha') }).findings;
+    expect(`${detail} ${next}`).toMatch(words);
   });
 
   it('is found if the only cosigner with a node is gone', async () => {

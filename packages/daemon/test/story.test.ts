@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import type { HistoryEntry, HistoryEvent } from '@quorumsign/home/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { encodeMessage } from '../src/cluster/question-format.js';
-import { storyOf } from '../src/explain/story.js';
+import { caseOf } from '../src/explain/requests.js';
+import * as story from '../src/explain/story.js';
 import { askForHeight, type HeightReport } from '../src/history/questions.js';
+import { encodeMessage } from '../src/peer-questions/question-format.js';
 
 const NOON = Date.parse('2026-01-01T12:00:00Z');
 let n = 0;
@@ -30,6 +31,7 @@ const signed = (...of: Parameters<typeof request>): HistoryEvent => ({
   ...request(...of),
   signature: '',
 });
+const storyOf = (height: bigint, reports: HeightReport[]) => story.storyOf(caseOf({ chainId: 'one', height, reports }));
 const by = (cosigner: string, ...entries: HistoryEntry[]): HeightReport => ({ cosigner, entries });
 
 const refused = (...of: Parameters<typeof request>): HistoryEvent => ({
@@ -56,7 +58,7 @@ it.each([
     expect.stringMatching(
       /^precommit of round 0: REFUSED for tcp:.*: height-regression: last signed height 900\. An earlier/,
     ),
-    expect.stringContaining('quorumsign state reset one'),
+    expect.stringContaining('a-chain-begins-again.md'),
   ]);
 });
 
@@ -68,7 +70,7 @@ it.each([0.1, 5, 599])('explain never concludes "signed in time" if a node was r
 });
 
 it('explain names the reset also for a height that this cluster never signed', () => {
-  expect(storyOf(12n, [by('alpha', entry(0, refused()))]).verdicts.at(-1)).toContain('quorumsign state reset one');
+  expect(storyOf(12n, [by('alpha', entry(0, refused()))]).verdicts.at(-1)).toContain('a-chain-begins-again.md');
 });
 
 it('explain does not blame the peers of a cosigner that stops', () => {
@@ -94,7 +96,7 @@ describe('the story of a height', () => {
     const { verdicts, lines } = storyOf(12n, [by('alpha', entry(0, signed()))]);
     expect(verdicts).toEqual([
       'precommit of round 0: signed 5 ms after the first node had asked.',
-      expect.stringMatching(/look at the node/),
+      expect.stringMatching(/Look at the node/),
     ]);
     expect(lines).toEqual(['12:00:00.000  alpha       precommit one 12/0 for tcp://one:1: signed after 5 ms']);
   });
@@ -187,16 +189,16 @@ it('explain does not call a former member silent', async () => {
 
 it('knows a refusal by the mark from its code, and not from its words', () => {
   const told = (more: object) => storyOf(12n, [by('alpha', entry(0, { ...refused(), ...more }))]).verdicts.join();
-  expect(told({ reason: 'other words' })).toContain('state reset');
-  expect(told({ code: 'HELD' })).not.toContain('state reset');
+  expect(told({ reason: 'other words' })).toContain('a-chain-begins-again.md');
+  expect(told({ code: 'HELD' })).not.toContain('a-chain-begins-again.md');
 });
 
 it('knows that refusal by its words in a history of release 0.3.0, which has no codes', () => {
   const told = (reason: string) =>
     storyOf(12n, [by('alpha', entry(0, { ...refused(), reason, code: undefined }))]).verdicts.join();
-  expect(told('height-regression: last signed height 900')).toContain('state reset');
+  expect(told('height-regression: last signed height 900')).toContain('a-chain-begins-again.md');
   expect(told('2 cosigners have signed other data at or above 12/0/prevote, or have a floor there')).toContain(
-    'state reset',
+    'a-chain-begins-again.md',
   );
-  expect(told('the chain is paused')).not.toContain('state reset');
+  expect(told('the chain is paused')).not.toContain('a-chain-begins-again.md');
 });

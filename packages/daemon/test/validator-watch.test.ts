@@ -1,7 +1,7 @@
 import { silentLogger } from '@quorumsign/base';
 import { expect, it } from 'vitest';
-import { ValidatorWatch } from '../src/chain/validator-watch.js';
 import type { ChainView } from '../src/chain-watch/chain-watch.js';
+import { ValidatorWatch } from '../src/health/validator-watch.js';
 
 it('reads the modules of many chains in turns, and tries a new endpoint at once', async () => {
   const asked: string[] = [];

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
 import { Memory } from '../src/checks/running/memory.js';
-import type { Other } from '../src/cluster/others.js';
 import { ThreadLoad } from '../src/health/thread-load.js';
-import type { ConsoleStatus } from '../src/status/status.js';
+import type { Other } from '../src/peer-questions/others.js';
+import type { StatusJson } from '../src/status/status-schema.js';
 import { PLAIN, statusOf } from './watched-chain.js';
 
 const MINUTE_MS = 60_000;
 const other = (name: string, clockMs: number | undefined): Other => ({ name, clockMs });
 const texts = (warnings: readonly { readonly text: string }[]) => warnings.map(({ text }) => text).join('\n');
-const warned = (changes: Partial<ConsoleStatus>, more: Parameters<typeof judged>[1] = {}) =>
+const warned = (changes: Partial<StatusJson>, more: Parameters<typeof judged>[1] = {}) =>
   judged({ ...statusOf('alpha', PLAIN), ...changes }, more).warnings;
 const clockWarnings = (others: Other[]) => warned({}, { others });
 
@@ -61,9 +61,9 @@ describe('a warning', () => {
   });
 
   const chain = (nodes: readonly { readonly address: string; readonly connected: boolean }[], nonces = 9) => ({
+    ...PLAIN,
     chainId: 'chain-1',
-    publicKey: new Uint8Array(32),
-    mark: { height: 500n, round: 0, step: 'precommit' },
+    height: '500',
     nonces,
     nodes,
   });

@@ -2,9 +2,10 @@
 
 import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { judged } from '../../../test/support/judged-status.mjs';
-import { BlockTally } from '../src/chain/block-tally.js';
 import type { Inclusion } from '../src/chain-watch/chain-watch.js';
-import type { ConsoleChain, ConsoleStatus } from '../src/status/status.js';
+import { BlockTally } from '../src/health/block-tally.js';
+import { ownChain } from '../src/status/own-status.js';
+import type { ChainJson, StatusJson } from '../src/status/status-schema.js';
 import { PUBLIC_KEY, sampleStatus } from './status/sample-status.js';
 import { CHAIN, NAMES } from './watched-cluster.js';
 
@@ -14,13 +15,14 @@ const VERDICTS: Record<string, Inclusion> = { s: 'signed', n: 'nil', m: 'missed'
 
 export const STANDBY = { cause: 'standby', text: 'the cluster stands by' } as const;
 
-export const PLAIN: ConsoleChain = {
+export const PLAIN: ChainJson = ownChain({
   chainId: CHAIN,
   publicKey: PUBLIC_KEY,
   mark: { height: 100n, round: 0, step: 'precommit' },
   nonces: 9,
   nodes: [{ address: 'tcp://node:1', connected: true }],
-};
+});
+export const UNSIGNED = { height: null, round: null, step: null };
 
 /** Blocks from height 101 on. A capital letter is an old block, and a space a height without a verdict. */
 export function watching(letters: string) {
@@ -31,11 +33,11 @@ export function watching(letters: string) {
     const inclusion = VERDICTS[letter.toLowerCase()];
     if (inclusion !== undefined) watch.showBlock(CHAIN, BigInt(101 + at), inclusion, letter !== letter.toLowerCase());
   }
-  const chain = (more: Partial<ConsoleChain> = {}): ConsoleChain => ({ ...PLAIN, ...tally.addTo([PLAIN])[0], ...more });
+  const chain = (more: Partial<ChainJson> = {}): ChainJson => ({ ...PLAIN, onChain: tally.onChain(CHAIN), ...more });
   return { watch, chain };
 }
 
-export function statusOf(cosigner: string, chain: ConsoleChain): ConsoleStatus {
+export function statusOf(cosigner: string, chain: ChainJson): StatusJson {
   const peers = NAMES.filter((name) => name !== cosigner).map((name) => ({ name, connected: true, rttMs: 1 }));
   return judged(sampleStatus({ cosigner, peers, chains: [chain] }));
 }

@@ -4,14 +4,14 @@
  */
 
 import { encodeVoteSignBytes, type MarkRecord } from '@quorumsign/sign-state';
-import { answerOther, askOthers, type Other } from '../src/cluster/others.js';
 import type { CosignerObserver } from '../src/cosigner/config.js';
 import { SILENCE_LOOK_MS, SilenceWatch } from '../src/health/silence-watch.js';
 import { createObserver } from '../src/history/observer.js';
 import { Recent } from '../src/history/recent.js';
+import { answerOther, askOthers, type Other } from '../src/peer-questions/others.js';
 import { createMetrics } from '../src/status/metrics.js';
-import type { OnChain } from '../src/status/on-chain.js';
-import { type ConsoleChain, type ConsoleStatus, renderStatus } from '../src/status/status.js';
+import { ownChain } from '../src/status/own-status.js';
+import type { ChainJson, OnChain, StatusJson } from '../src/status/status-schema.js';
 import { PUBLIC_KEY, sampleStatus } from './status/sample-status.js';
 
 export const CHAIN = 'one';
@@ -38,7 +38,7 @@ export class WatchedCluster {
   lastFailure: { cause: string; error: string; ageMs: number } | undefined;
   /** What the endpoints of each cosigner show. */
   readonly onChain = new Map<Name, OnChain>();
-  readonly chainRecords = new Map<Name, ConsoleChain['pause']>();
+  readonly chainRecords = new Map<Name, ChainJson['pause']>();
   /** Links that are down, as `alpha-beta`. */
   readonly cut = new Set<string>();
   /** Every cause that a ready cosigner has shown. */
@@ -96,8 +96,12 @@ export class WatchedCluster {
     this.observerOf(node).signed({ ...requestOf(height, node), ...signed });
   }
 
-  refuse(height: bigint, node: string = NODES[0]): void {
-    this.observerOf(node).denied({ ...requestOf(height, node), reason: 'the rule says no' });
+  refuse(
+    height: bigint,
+    node: string = NODES[0],
+    why: { code?: string; reason: string } = { reason: 'the rule says no' },
+  ): void {
+    this.observerOf(node).denied({ ...requestOf(height, node), ...why });
   }
 
   giveUp(height: bigint, node: string = NODES[0]): void {
@@ -116,7 +120,7 @@ export class WatchedCluster {
       for (const [name, { watch }] of this.running) {
         if ((this.nowMs + NAMES.indexOf(name) * 1000) % SILENCE_LOOK_MS === 0) {
           const others = await this.others(name);
-          watch.look(this.status(name), others);
+          await watch.look(this.status(name), others);
         }
         const { ready, chains } = this.status(name);
         if (ready && chains[0]?.silence) this.alarms.add(chains[0].silence.cause);
@@ -129,7 +133,7 @@ export class WatchedCluster {
     return NAMES.filter((name) => this.running.has(name)).map((name) => this.status(name).chains[0]?.silence?.cause);
   }
 
-  status(name: Name): ConsoleStatus {
+  status(name: Name): StatusJson {
     const { watch, recent } = this.#runningOf(name);
     const peers = NAMES.filter((each) => each !== name).map((each) => ({
       name: each,
@@ -149,10 +153,9 @@ export class WatchedCluster {
         lastFailure: this.lastFailure,
       };
     });
-    const chain = { chainId: CHAIN, publicKey: PUBLIC_KEY, mark: this.marks.get(name), nonces: 9, nodes };
-    const chains = watch
-      .chainsOf({ ready, chains: [{ ...chain, pause: this.chainRecords.get(name) }] })
-      .map((each) => ({ ...each, onChain: this.onChain.get(name) }));
+    const [mark, pause] = [this.marks.get(name), this.chainRecords.get(name)];
+    const chain = { chainId: CHAIN, publicKey: PUBLIC_KEY, mark, pause, nonces: 9, nodes };
+    const chains = [{ ...ownChain(chain), ...watch.report(chain, ready), onChain: this.onChain.get(name) }];
     return sampleStatus({ cosigner: name, ready, peers, chains, warnings: [], recent: recent.get() });
   }
 
@@ -166,7 +169,7 @@ export class WatchedCluster {
     const peers = NAMES.filter((each) => each !== name);
     const cosigner = {
       askOthers: (question: Uint8Array) => Promise.all(peers.map((peer) => answerOf(peer, question))),
-      status: () => renderStatus(this.status(name)) as never,
+      status: () => this.status(name) as never,
     };
     return askOthers(cosigner, now);
   }

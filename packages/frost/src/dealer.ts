@@ -6,8 +6,7 @@
 import { FrostError } from './errors.js';
 import { assertIdentifiers, evaluate, type GroupPublic } from './group.js';
 import type { RandomBytes } from './nonce-pair.js';
-import { evaluateSecret } from './polynomial.js';
-import { assertScalar, isZero } from './scalar.js';
+import { assertScalar, isZero, scalarOf } from './scalar.js';
 import { SigningShare } from './signing-share.js';
 import type { Sodium } from './sodium.js';
 
@@ -75,4 +74,20 @@ export function deal(sodium: Sodium, options: DealOptions): { group: GroupPublic
     group: { epoch, threshold, identifiers: [...identifiers], groupKey, commitments, verificationShares },
     shares,
   };
+}
+
+/**
+ * The value of a secret polynomial, lowest coefficient first, at a holder's identifier: secret, 32
+ * bytes little-endian. Intermediate results are wiped.
+ */
+export function evaluateSecret(sodium: Sodium, coefficients: readonly Uint8Array[], identifier: number): Uint8Array {
+  const x = scalarOf(identifier);
+  let value: Uint8Array = new Uint8Array(32);
+  for (const coefficient of [...coefficients].reverse()) {
+    const product = sodium.multiplyScalars(value, x);
+    value.fill(0);
+    value = sodium.addScalars(product, coefficient);
+    product.fill(0);
+  }
+  return value;
 }

@@ -4,7 +4,6 @@
  */
 
 import { loadArithmetic } from './arithmetic.js';
-import { attest, verifyAttestation } from './attestation.js';
 import { type DealOptions, deal, randomSecret, secretFromHalf, secretFromSeed } from './dealer.js';
 import { FrostError } from './errors.js';
 import { checkGroup, checkShare, type GroupPublic, verificationShareOf } from './group.js';
@@ -20,6 +19,7 @@ import { groupOfPoints, type PointsOptions, pointOf } from './points.js';
 import { checkResharingDeal, combineResharing, dealResharing } from './resharing.js';
 import type { ResharingDeal, ResharingPlan } from './resharing-plan.js';
 import { assertScalar, isZero } from './scalar.js';
+import { attest, verifyAttestation } from './schnorr-proof.js';
 import { openSession, type SessionCommitment, type SigningSession } from './session.js';
 import { SigningShare } from './signing-share.js';
 
@@ -37,7 +37,6 @@ export interface Frost {
   generateNonces(share: SigningShare, random: RandomBytes): NoncePair;
   parseCommitment(bytes: Uint8Array, identifier: number): NonceCommitment;
   openSession(group: GroupPublic, commitments: readonly SessionCommitment[]): SigningSession;
-  verifySignature(groupKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean;
   /**
    * Attests a statement as the holder of a share. It is no signature of the group.
    *
@@ -131,7 +130,6 @@ export async function loadFrost(): Promise<Frost & ForeignShares & KeyGenerator>
     generateNonces: (share, random) => generateNonces(sodium, share, random),
     parseCommitment: (bytes, identifier) => parseCommitment(sodium, bytes, identifier),
     openSession: (group, commitments) => openSession(arithmetic, group, commitments),
-    verifySignature: (groupKey, message, signature) => sodium.verify(groupKey, message, signature),
     attest: (share, statement) => attest(sodium, share, statement),
     verifyAttestation: (verificationShare, statement, attestation) =>
       verifyAttestation(sodium, verificationShare, statement, attestation),

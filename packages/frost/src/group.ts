@@ -12,7 +12,7 @@ import { equal, scalarOf } from './scalar.js';
 import type { SigningShare } from './signing-share.js';
 import type { Sodium } from './sodium.js';
 
-export const IDENTIFIER_MAX = 65_535;
+const IDENTIFIER_MAX = 65_535;
 
 /** The identity: x = 0, y = 1. */
 export const IDENTITY = scalarOf(1);

@@ -36,6 +36,7 @@ export function h5(sodium: Sodium, ...parts: readonly Uint8Array[]): Uint8Array 
   return sodium.sha512(COMMITMENTS, ...parts);
 }
 
-function ascii(text: string): Uint8Array {
+/** Text as bytes. */
+export function ascii(text: string): Uint8Array {
   return Uint8Array.from(text, (letter) => letter.charCodeAt(0));
 }

@@ -1,16 +1,9 @@
-export type { DealOptions } from './dealer.js';
 export { FrostError, type FrostErrorDetail } from './errors.js';
-export { clampedFromSecret } from './expanded-key.js';
 export { type ForeignShares, type Frost, loadFrost } from './frost.js';
-export { assertIdentifiers, type GroupPublic, IDENTIFIER_MAX } from './group.js';
+export { assertIdentifiers, type GroupPublic } from './group.js';
 export type { DealtContribution, KeyContribution, KeyGenerationPlan, KeyGenerator } from './key-generation.js';
 export { type NonceCommitment, NoncePair, type RandomBytes } from './nonce-pair.js';
-export {
-  NoncePool,
-  PAIRS_PER_RESERVATION_MAX,
-  RESERVATIONS_MAX,
-  type Reservation,
-} from './nonce-pool.js';
+export { NoncePool, PAIRS_PER_RESERVATION_MAX, type Reservation } from './nonce-pool.js';
 export {
   assertDealer,
   assertNewHolder,
@@ -19,6 +12,6 @@ export {
   type ResharingDeal,
   type ResharingPlan,
 } from './resharing-plan.js';
-export { POINT_BYTES, SCALAR_BYTES } from './scalar.js';
+export { clampedFromSecret, POINT_BYTES } from './scalar.js';
 export type { BoundSession, SessionCommitment, SigningSession } from './session.js';
 export { SigningShare } from './signing-share.js';

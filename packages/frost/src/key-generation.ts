@@ -13,13 +13,14 @@
  * - All members received the same commitments and proofs, before anybody uses the key.
  */
 
-import { randomSecret } from './dealer.js';
+import { concatBytes } from '@noble/curves/utils.js';
+import { evaluateSecret, randomSecret } from './dealer.js';
 import { addUp, commitmentsProblem, type Dealt, subShareProblem } from './dealt.js';
 import { FrostError } from './errors.js';
 import { assertIdentifiers, type GroupPublic } from './group.js';
+import { ascii } from './hash.js';
 import type { RandomBytes } from './nonce-pair.js';
-import { evaluateSecret } from './polynomial.js';
-import { isProven, label, type ProofLabels, prove } from './schnorr-proof.js';
+import { isProven, type ProofLabels, prove } from './schnorr-proof.js';
 import type { SigningShare } from './signing-share.js';
 import type { Sodium } from './sodium.js';
 
@@ -27,9 +28,9 @@ import type { Sodium } from './sodium.js';
  * For the proof that a member knows the secret behind its first commitment. Without it, the last
  * member could choose its commitment from those of all others, and know the whole key.
  */
-export const POSSESSION: ProofLabels = {
-  nonce: label('COCKTAIL-DKG-Ed25519-SHA512-NONCE'),
-  challenge: label('COCKTAIL-DKG-Ed25519-SHA512-H7'),
+const POSSESSION: ProofLabels = {
+  nonce: ascii('COCKTAIL-DKG-Ed25519-SHA512-NONCE'),
+  challenge: ascii('COCKTAIL-DKG-Ed25519-SHA512-H7'),
 };
 
 export interface KeyGenerationPlan extends Pick<GroupPublic, 'epoch' | 'threshold' | 'identifiers'> {
@@ -137,12 +138,5 @@ function combine(
 
 /** What the proof of possession is for: context ‖ C_0 ‖ … ‖ C_(t−1). */
 function proven({ context }: KeyGenerationPlan, commitments: readonly Uint8Array[]): Uint8Array {
-  const parts = [context, ...commitments];
-  const message = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    message.set(part, at);
-    at += part.length;
-  }
-  return message;
+  return concatBytes(context, ...commitments);
 }

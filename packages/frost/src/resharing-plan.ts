@@ -1,5 +1,6 @@
 /** The plan of a resharing, the deals in it, and the checks of both that need no arithmetic. */
 
+import type { Dealt } from './dealt.js';
 import { FrostError } from './errors.js';
 import { assertIdentifiers, type GroupPublic } from './group.js';
 
@@ -18,13 +19,8 @@ export interface ResharingPlan {
   readonly threshold: number;
 }
 
-/** What one dealer gives one new holder. */
-export interface ResharingDeal {
-  /** C_i0 to C_i(t'−1), 32 bytes each; the same for every holder. */
-  readonly commitments: readonly Uint8Array[];
-  /** g_i(holder): secret, canonical scalar, 32 bytes little-endian. */
-  readonly subShare: Uint8Array;
-}
+/** What dealer i gives one new holder: C_i0 to C_i(t'−1), the same for every holder, and g_i(holder). */
+export type ResharingDeal = Dealt;
 
 /**
  * @throws FrostError `SIGNER_SET_INVALID` for wrong dealers, `GROUP_INVALID` for a wrong new key

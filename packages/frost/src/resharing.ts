@@ -25,11 +25,12 @@
  * - Old shares are erased, because t of them remain the key.
  */
 
+import { evaluateSecret } from './dealer.js';
 import { addUp, commitmentsProblem, subShareProblem } from './dealt.js';
 import { FrostError } from './errors.js';
 import { checkGroup, checkShare, type GroupPublic } from './group.js';
+import { ascii } from './hash.js';
 import { lagrangeCoefficient } from './lagrange.js';
-import { evaluateSecret } from './polynomial.js';
 import {
   assertDealer,
   assertNewHolder,
@@ -46,7 +47,7 @@ import type { Sodium } from './sodium.js';
  * Keeps this hash apart from every other hash of a share. Those of nonces begin with FROST's
  * context string.
  */
-const LABEL = Uint8Array.from('quorumsign resharing 1', (letter) => letter.charCodeAt(0));
+const LABEL = ascii('quorumsign resharing 1');
 
 /** See `Frost.dealResharing`. */
 export function dealResharing(

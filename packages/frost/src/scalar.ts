@@ -27,7 +27,7 @@ export function isCanonicalScalar(bytes: Uint8Array): boolean {
 }
 
 /** Adds the group order to a number of 32 bytes, which must stay below 2^256. */
-export function addOrder(number: Uint8Array): void {
+function addOrder(number: Uint8Array): void {
   let carry = 0;
   for (let i = 0; i < SCALAR_BYTES; i++) {
     const sum = (number[i] ?? 0) + (ORDER[i] ?? 0) + carry;
@@ -58,4 +58,36 @@ export function equal(a: Uint8Array, b: Uint8Array): boolean {
   let difference = a.length ^ b.length;
   for (let i = 0; i < a.length; i++) difference |= (a[i] ?? 0) ^ (b[i] ?? 0);
   return difference === 0;
+}
+
+// The way back from a group secret to an Ed25519 key that other programs load.
+//
+// They clamp the scalar that they load (RFC 8032 section 5.1.5, step 2): its three lowest bits
+// become 0, bit 254 becomes 1 and bit 255 becomes 0. So only a scalar that has this form already
+// stays the same key.
+
+/** More multiples of the order do not fit below 2^255. */
+const MULTIPLES_MAX = 7;
+
+/**
+ * The clamped scalar that equals a group secret modulo the order. There is at most one.
+ *
+ * @param secret - canonical scalar, 32 bytes, little-endian
+ * @returns 32 bytes, little-endian, secret: the caller wipes it. Undefined if there is none, as for
+ *   half of all secrets that did not begin with a seed
+ * @throws FrostError `SCALAR_MALFORMED`
+ */
+export function clampedFromSecret(secret: Uint8Array): Uint8Array | undefined {
+  assertScalar(secret, 'group secret');
+  const scalar = secret.slice();
+  for (let multiple = 0; multiple <= MULTIPLES_MAX; multiple++) {
+    if (isClamped(scalar)) return scalar;
+    addOrder(scalar);
+  }
+  scalar.fill(0);
+  return undefined;
+}
+
+function isClamped(scalar: Uint8Array): boolean {
+  return ((scalar[0] ?? 0) & 7) === 0 && (scalar[SCALAR_BYTES - 1] ?? 0) >> 6 === 1;
 }

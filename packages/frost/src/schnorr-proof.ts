@@ -4,7 +4,9 @@
  * and two messages never share a nonce.
  */
 
+import { ascii } from './hash.js';
 import { equal, isCanonicalScalar, isZero, POINT_BYTES, SCALAR_BYTES } from './scalar.js';
+import type { SigningShare } from './signing-share.js';
 import type { Sodium } from './sodium.js';
 
 export const PROOF_BYTES = POINT_BYTES + SCALAR_BYTES;
@@ -47,11 +49,30 @@ export function isProven(
   return equal(sodium.multiplyBase(response), expected);
 }
 
-/** Text as bytes, for a label. */
-export function label(text: string): Uint8Array {
-  return Uint8Array.from(text, (letter) => letter.charCodeAt(0));
-}
-
 function challengeOf(sodium: Sodium, labels: ProofLabels, parts: readonly Uint8Array[]): Uint8Array {
   return sodium.reduce(sodium.sha512(labels.challenge, ...parts));
+}
+
+// A holder attests a statement with its key share. Anybody can check the attestation against the
+// holder's verification share. It is never an Ed25519 signature of the group, even if one holder
+// has the whole key.
+
+const LABELS: ProofLabels = {
+  nonce: ascii('quorumsign attestation nonce 1'),
+  challenge: ascii('quorumsign attestation 1'),
+};
+
+/** See `Frost.attest`. */
+export function attest(sodium: Sodium, share: SigningShare, statement: Uint8Array): Uint8Array {
+  return share.reveal((secret) => prove(sodium, LABELS, secret, statement));
+}
+
+/** See `Frost.verifyAttestation`. */
+export function verifyAttestation(
+  sodium: Sodium,
+  verificationShare: Uint8Array,
+  statement: Uint8Array,
+  attestation: Uint8Array,
+): boolean {
+  return isProven(sodium, LABELS, verificationShare, statement, attestation);
 }

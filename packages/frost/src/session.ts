@@ -11,10 +11,11 @@ import type { Arithmetic } from './arithmetic.js';
 import { FrostError } from './errors.js';
 import type { GroupPublic } from './group.js';
 import { h1, h2, h4, h5 } from './hash.js';
+import { OperandsError } from './native-curve.js';
 import type { NonceCommitment, NoncePair } from './nonce-pair.js';
 import { assertScalar, equal, isCanonicalScalar, isZero, scalarOf } from './scalar.js';
-import { type BoundCommitment, satisfiesShareEquation, termOf } from './session-points.js';
 import type { SigningShare } from './signing-share.js';
+import type { Sodium } from './sodium.js';
 
 export interface SessionCommitment {
   readonly identifier: number;
@@ -206,4 +207,54 @@ class Bound implements BoundSession {
 
 function invalid(problem: string): FrostError {
   return new FrostError({ code: 'SIGNER_SET_INVALID', problem });
+}
+
+// The two equations between points in a session (RFC 9591 sections 4.5 and 5.4). All of it is
+// public.
+//
+// If a commitment is not a point, the error names its sender.
+
+/** A signer's commitment with its binding factor. */
+interface BoundCommitment {
+  readonly identifier: number;
+  readonly commitment: NonceCommitment;
+  readonly factor: Uint8Array;
+}
+
+/**
+ * A signer's term of R: D + rho E.
+ *
+ * @throws FrostError `POINT_MALFORMED` names the signer
+ */
+function termOf(sodium: Sodium, { identifier, commitment, factor }: BoundCommitment): Uint8Array {
+  const bound = naming('binding commitment', identifier, () => sodium.multiplyPoint(factor, commitment.binding));
+  return naming('hiding commitment', identifier, () => sodium.addPoints(commitment.hiding, bound));
+}
+
+/**
+ * Whether z B = D + rho E + w Y.
+ *
+ * @param weight - w, the challenge times the signer's Lagrange coefficient
+ * @param share - z, not zero
+ * @throws FrostError `POINT_MALFORMED` names the signer
+ */
+function satisfiesShareEquation(
+  sodium: Sodium,
+  signer: BoundCommitment,
+  { verificationShare, weight, share }: Record<'verificationShare' | 'weight' | 'share', Uint8Array>,
+): boolean {
+  const weighted = naming('verification share', signer.identifier, () =>
+    sodium.multiplyPoint(weight, verificationShare),
+  );
+  return equal(sodium.multiplyBase(share), sodium.addPoints(termOf(sodium, signer), weighted));
+}
+
+/** Turns libsodium's refusal of an operand into an error that names the signer. */
+function naming(what: string, culprit: number, compute: () => Uint8Array): Uint8Array {
+  try {
+    return compute();
+  } catch (error) {
+    if (!(error instanceof OperandsError)) throw error;
+    throw new FrostError({ code: 'POINT_MALFORMED', what, culprit }, { cause: error });
+  }
 }

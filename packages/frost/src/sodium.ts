@@ -3,7 +3,7 @@
  *
  * The usual wrappers leave copies of their secret inputs in the WebAssembly heap. Here every
  * operand is copied into one fixed block, and every operation on secrets wipes the block before it
- * returns. Only checks of points and signatures, which are public, leave their inputs there. The
+ * returns. Only checks of points, which are public, leave their inputs there. The
  * view of the heap is looked up at each use, because it is replaced when the memory grows.
  *
  * Operations on points go to the native build, where there is one (`native-curve.ts`).
@@ -29,13 +29,6 @@ interface RawSodium {
   _crypto_scalarmult_ed25519_noclamp(out: number, scalar: number, point: number): number;
   _crypto_scalarmult_ed25519_base_noclamp(out: number, scalar: number): number;
   _crypto_hash_sha512(out: number, message: number, lengthLow: number, lengthHigh: number): number;
-  _crypto_sign_ed25519_verify_detached(
-    signature: number,
-    message: number,
-    lengthLow: number,
-    lengthHigh: number,
-    key: number,
-  ): number;
 }
 
 const SLOT_BYTES = 64;
@@ -72,103 +65,80 @@ export class Sodium {
   /** @throws Error for points not on the curve; callers have checked theirs before */
   addPoints(a: Uint8Array, b: Uint8Array): Uint8Array {
     if (this.#native !== undefined) return this.#native.addPoints(a, b);
-    return this.#two(a, b, (out, left, right) => this.#raw._crypto_core_ed25519_add(out, left, right), 32);
+    return this.#two(a, b, (out, left, right) => this.#raw._crypto_core_ed25519_add(out, left, right));
   }
 
   addScalars(a: Uint8Array, b: Uint8Array): Uint8Array {
-    return this.#two(a, b, (out, left, right) => void this.#raw._crypto_core_ed25519_scalar_add(out, left, right), 32);
+    return this.#two(a, b, (out, left, right) => void this.#raw._crypto_core_ed25519_scalar_add(out, left, right));
   }
 
   subtractScalars(a: Uint8Array, b: Uint8Array): Uint8Array {
-    return this.#two(a, b, (out, left, right) => void this.#raw._crypto_core_ed25519_scalar_sub(out, left, right), 32);
+    return this.#two(a, b, (out, left, right) => void this.#raw._crypto_core_ed25519_scalar_sub(out, left, right));
   }
 
   multiplyScalars(a: Uint8Array, b: Uint8Array): Uint8Array {
-    return this.#two(a, b, (out, left, right) => void this.#raw._crypto_core_ed25519_scalar_mul(out, left, right), 32);
+    return this.#two(a, b, (out, left, right) => void this.#raw._crypto_core_ed25519_scalar_mul(out, left, right));
   }
 
   /** @throws Error for zero */
   invertScalar(a: Uint8Array): Uint8Array {
-    return this.#two(a, a, (out, left) => this.#raw._crypto_core_ed25519_scalar_invert(out, left), 32);
+    return this.#two(a, a, (out, left) => this.#raw._crypto_core_ed25519_scalar_invert(out, left));
   }
 
   /** Reduces 64 bytes, little-endian, modulo the group order. */
   reduce(wide: Uint8Array): Uint8Array {
-    return this.#two(wide, wide, (out, left) => void this.#raw._crypto_core_ed25519_scalar_reduce(out, left), 32);
+    return this.#two(wide, wide, (out, left) => void this.#raw._crypto_core_ed25519_scalar_reduce(out, left));
   }
 
   /** scalar × base point, in constant time. @throws Error for zero */
   multiplyBase(scalar: Uint8Array): Uint8Array {
     if (this.#native !== undefined) return this.#native.multiplyBase(scalar);
-    return this.#two(scalar, scalar, (out, left) => this.#raw._crypto_scalarmult_ed25519_base_noclamp(out, left), 32);
+    return this.#two(scalar, scalar, (out, left) => this.#raw._crypto_scalarmult_ed25519_base_noclamp(out, left));
   }
 
   /** scalar × point, in constant time. @throws Error for a zero scalar or a point of small order */
   multiplyPoint(scalar: Uint8Array, point: Uint8Array): Uint8Array {
     if (this.#native !== undefined) return this.#native.multiplyPoint(scalar, point);
-    return this.#two(
-      scalar,
-      point,
-      (out, left, right) => this.#raw._crypto_scalarmult_ed25519_noclamp(out, left, right),
-      32,
+    return this.#two(scalar, point, (out, left, right) =>
+      this.#raw._crypto_scalarmult_ed25519_noclamp(out, left, right),
     );
   }
 
   /** SHA-512 of the parts, one after the other; 64 bytes. */
   sha512(...parts: readonly Uint8Array[]): Uint8Array {
-    return this.#withMessage(parts, (message, length) => {
+    const length = parts.reduce((sum, part) => sum + part.length, 0);
+    const large = length > MESSAGE_BYTES;
+    const message = large ? this.#raw._malloc(length) : this.#block + 3 * SLOT_BYTES;
+    if (message === 0) throw new Error(`expected ${length} bytes of memory from libsodium, found none`);
+    let at = message;
+    for (const part of parts) {
+      this.#raw.HEAPU8.set(part, at);
+      at += part.length;
+    }
+    try {
       const out = this.#block + 2 * SLOT_BYTES;
       this.#raw._crypto_hash_sha512(out, message, length, 0);
-      const digest = this.#raw.HEAPU8.slice(out, out + SLOT_BYTES);
+      return this.#raw.HEAPU8.slice(out, out + SLOT_BYTES);
+    } finally {
       this.#wipe();
-      return digest;
-    });
-  }
-
-  /** Ed25519 (RFC 8032, cofactorless). */
-  verify(key: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
-    if (key.length !== 32 || signature.length !== 64) return false;
-    return this.#withMessage([message], (pointer, length) => {
-      this.#put(0, signature);
-      this.#put(1, key);
-      return (
-        this.#raw._crypto_sign_ed25519_verify_detached(this.#block, pointer, length, 0, this.#block + SLOT_BYTES) === 0
-      );
-    });
+      this.#raw.HEAPU8.fill(0, message, message + length);
+      if (large) this.#raw._free(message);
+    }
   }
 
   #two(
     a: Uint8Array,
     b: Uint8Array,
     operation: (out: number, left: number, right: number) => number | undefined,
-    outBytes: number,
   ): Uint8Array {
     this.#put(0, a);
     this.#put(1, b);
     const out = this.#block + 2 * SLOT_BYTES;
     const failed = operation(out, this.#block, this.#block + SLOT_BYTES) ?? 0;
-    const result = this.#raw.HEAPU8.slice(out, out + outBytes);
+    const result = this.#raw.HEAPU8.slice(out, out + 32);
     this.#wipe();
     if (failed !== 0) throw new OperandsError();
     return result;
-  }
-
-  #withMessage<T>(parts: readonly Uint8Array[], use: (pointer: number, length: number) => T): T {
-    const length = parts.reduce((sum, part) => sum + part.length, 0);
-    const large = length > MESSAGE_BYTES;
-    const pointer = large ? this.#raw._malloc(length) : this.#block + 3 * SLOT_BYTES;
-    if (pointer === 0) throw new Error(`expected ${length} bytes of memory from libsodium, found none`);
-    let at = pointer;
-    for (const part of parts) {
-      this.#raw.HEAPU8.set(part, at);
-      at += part.length;
-    }
-    try {
-      return use(pointer, length);
-    } finally {
-      this.#raw.HEAPU8.fill(0, pointer, pointer + length);
-      if (large) this.#raw._free(pointer);
-    }
   }
 
   #put(slot: number, bytes: Uint8Array): void {

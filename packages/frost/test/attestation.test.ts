@@ -1,4 +1,5 @@
 import { createPublicKey, verify } from 'node:crypto';
+import { ed25519 } from '@noble/curves/ed25519.js';
 import { describe, expect, it } from 'vitest';
 import { loadFrost } from '../src/index.js';
 
@@ -54,6 +55,6 @@ describe('an attestation', () => {
     const der = Buffer.concat([prefix, alone.group.groupKey]);
     const key = createPublicKey({ key: der, format: 'der', type: 'spki' });
     expect(verify(null, statement, key, attestation)).toBe(false);
-    expect(frost.verifySignature(alone.group.groupKey, statement, attestation)).toBe(false);
+    expect(ed25519.verify(attestation, statement, alone.group.groupKey)).toBe(false);
   });
 });

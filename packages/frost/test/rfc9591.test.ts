@@ -193,8 +193,8 @@ describe('a session', () => {
       );
       if (!verify(message, signature)) throw new Error(`signature ${i} does not verify`);
       if (i % 1000 === 0) {
-        expect(frost.verifySignature(group.groupKey, message, signature)).toBe(true);
-        expect(frost.verifySignature(group.groupKey, random(9), signature)).toBe(false);
+        expect(ed25519.verify(signature, message, group.groupKey)).toBe(true);
+        expect(ed25519.verify(signature, random(9), group.groupKey)).toBe(false);
       }
     }
   });

@@ -4,12 +4,9 @@
  * no good entry is left, the problem is thrown like any other.
  */
 
-import { Problem } from '@quorumsign/base';
+import { isProblem } from '@quorumsign/base';
 import { FrostError } from '@quorumsign/frost';
-import { PkiError } from '@quorumsign/net/pki';
-import { PrivvalError } from '@quorumsign/privval';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import { KeystoreError } from './keystore/errors.js';
 
 export interface BadChain {
   /** `chains.3` for an entry whose id cannot be read. */
@@ -79,7 +76,7 @@ export async function forChain<T>(
   try {
     return await work();
   } catch (error) {
-    const isKnown = [Problem, KeystoreError, PkiError, FrostError, PrivvalError].some((kind) => error instanceof kind);
+    const isKnown = isProblem(error, 'command', 'key', 'certificate', 'socket') || error instanceof FrostError;
     if (bad === undefined || !isKnown) throw error;
     bad.add(keyId, error);
     return undefined;

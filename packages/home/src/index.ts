@@ -1,4 +1,3 @@
-export { assertHome } from './assert-home.js';
 export { backupDirectoryWarnings, certificateProblem, NO_BACKUP_KEY, ONLY_PASSPHRASE } from './backup/advice.js';
 export { packArchive, unpackArchive } from './backup/archive.js';
 export { backUpHome } from './backup/back-up-home.js';
@@ -13,15 +12,14 @@ export {
 } from './backup/contents.js';
 export { contentName, isOpenedBy, writeBackup } from './backup/create.js';
 export { checksumOfBackup, listBackups, parseBackupName, readIfWhole, type StoredBackup } from './backup/directory.js';
-export { BackupError } from './backup/errors.js';
-export { type OpenedBackup, openBackup } from './backup/open.js';
+export { readKnownRecords, standingBy } from './backup/known-records.js';
+export { type OpenedBackup, openBackup, type UnlockedBackup, unlockBackup } from './backup/open.js';
 export { hasBackupOf, isBackupRequired, lastBackupNeedsPassphrase, stampOfBackupRecord } from './backup/record.js';
 export { assertRestorable, assertSameCosigner, type Relock, restoreBackup } from './backup/restore.js';
 export { type Snapshot, takeSnapshot } from './backup/snapshot.js';
-export { readStandings, standingBy } from './backup/standings.js';
-export { type UnlockedBackup, unlockBackup } from './backup/unlock.js';
 export { type BadChain, BadChains, forChain } from './bad-chains.js';
 export { createNodeCa, issueForNodes } from './certs/node-certificates.js';
+export { readNodeIdentity, readNodeKey } from './certs/node-identity.js';
 export { readChain, readPemText } from './certs/pem-files.js';
 export {
   type InstalledCertificate,
@@ -30,50 +28,38 @@ export {
   renewInHome,
   renewInto,
 } from './certs/renew-certificate.js';
-export {
-  type ChangeFile,
-  decodeChange,
-  encodeChange,
-  parseChangeFile,
-  readAdmission,
-  readChangeFile,
-  renderChangeFile,
-} from './change-file.js';
-export { assertNotRootIn } from './checks/assert-not-root.js';
-export { checkCertificates } from './checks/check-certificates.js';
-export { checkChain } from './checks/check-chain.js';
-export { checkChainFiles } from './checks/check-chain-files.js';
-export { checkChainName } from './checks/check-chain-name.js';
-export { assertPlaceForHomes, assertPlaceForStore, fileSystemFault } from './checks/check-file-system.js';
-export { checkNodeTls } from './checks/check-node-tls.js';
-export { openFilesWarnings } from './checks/check-open-files.js';
-export { platformProblem } from './checks/check-platform.js';
-export { checkPorts } from './checks/check-ports.js';
-export { checkRoom } from './checks/check-room.js';
-export { checkListedHomeKey, countSharesWithoutBackup } from './checks/check-share-locks.js';
-export { checkSocketPath } from './checks/check-socket-path.js';
-export { writableWarnings } from './checks/check-writable.js';
-export { messagesOf } from './checks/merge-permissions.js';
-export { safetyMarginWarning, thresholdProblem } from './config/check-config.js';
+export { checkCertificates, checkChainFiles, checkNodeTls } from './checks/connections.js';
+export { assertPlaceForHomes, assertPlaceForStore, fileSystemFault } from './checks/file-system.js';
+export { checkPorts, checkSocketPath, openFilesWarnings, platformProblem } from './checks/machine.js';
+export { assertNotRootIn, messagesOf, writableWarnings } from './checks/permissions.js';
+export { checkChain, checkListedHomeKey, countSharesWithoutBackup } from './checks/shares.js';
+export { dialProblem, isSameSocket, isWildcardHost, peerListenOf } from './config/addresses.js';
+export { assertHome } from './config/assert-home.js';
+export { checkConfig, safetyMarginWarning, thresholdProblem } from './config/check-config.js';
 export { formatDuration, parseDurationMs } from './config/duration.js';
 export { loadConfig, loadUsableConfig } from './config/load-config.js';
 export {
-  grpcListenProblem,
   type NodeConfig,
+  type NodeEndpoint,
   type NodeTlsConfig,
-  nodeAddressProblem,
-  nodeLabel,
+  nodeEndpoint,
   parseGrpcListen,
-  TLS_MODES,
 } from './config/node-entry.js';
-export { receiverEntries, withReceiverFiles } from './config/notify-entry.js';
+export {
+  type Receiver,
+  receiverEntries,
+  SERVICES,
+  type Service,
+  type Unusable,
+  withReceiverFiles,
+} from './config/notify-entry.js';
 export { CONFIG_BYTES_MAX, offsetOf, parseConfig, parseWritten, type UsableConfig } from './config/parse-config.js';
 export { passphraseCommandEntry } from './config/passphrase-command-entry.js';
-export { peerListenOf } from './config/peer-listen.js';
-export { CHAINS_MAX, LOG_FORMATS, LOG_LEVELS } from './config/ranges.js';
+export { CHAINS_MAX, LOG_FORMATS, LOG_LEVELS, parseHeight } from './config/ranges.js';
+export { readEndpoints } from './config/read-endpoints.js';
+export { readReceivers, SECRET_BYTES_MAX } from './config/read-receivers.js';
 export type { RedisConfig } from './config/redis-entry.js';
 export { asHttp, ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
-export { isSameSocket } from './config/same-socket.js';
 export {
   COSIGNERS_MAX,
   type Config,
@@ -85,54 +71,73 @@ export {
   peerAddress,
   typedNameProblem,
 } from './config/schema.js';
-export { dialProblem, isWildcardHost } from './config/wildcard-host.js';
+export { renderSettings, type Settings } from './config/settings-text.js';
 export type { ConfiguredHome, HomeContext } from './context.js';
 export {
-  type ClusterPlan,
-  type Dealt,
-  NODE_TLS_FILES,
-  type NodeTlsSources,
-  type PlannedCosigner,
-} from './create/cluster-plan.js';
-export { createCluster, dealFirstKey } from './create/create-cluster.js';
-export { type DealtKey, dealKey } from './create/deal-key.js';
+  addressOfKeyFile,
+  type DealtKey,
+  type DealtShares,
+  dealingOf,
+  dealKey,
+  destroyShares,
+  packShares,
+  placeShares,
+} from './create/deal-key.js';
 export { assertMakeable, assertNothingThere, writeFreshFolder } from './create/fresh-folder.js';
-export { checkObjectName } from './create/helm-secrets.js';
-export { readNodeTlsFiles } from './create/node-tls-files.js';
+export { checkObjectName } from './create/helm.js';
+export { makeHome } from './create/new-home.js';
+export { NODE_TLS_FILES, type NodeTlsSources, readNodeTlsFiles } from './create/node-tls-files.js';
+export { type NewChain, writeCluster } from './create/write-cluster.js';
+export { asFile } from './files/as-file.js';
+export { keepOutOfGit } from './files/git-ignore.js';
+export { readYaml, type YamlProblem } from './files/read-yaml.js';
+export { oneAtATime } from './files/several.js';
+export { fileProblem, readFileAsIs, readTextFile } from './files/text-file.js';
 export { hashes } from './hashes.js';
 export { homePaths } from './home-paths.js';
 export { type HorcruxHome, openHorcruxHome } from './horcrux/horcrux-home.js';
 export { type ImportedShard, type ImportRequest, importShards } from './horcrux/import-shards.js';
 export { writePublicShard, writePublicShards } from './horcrux/public-shards.js';
 export { readShards, shardFilesByChain } from './horcrux/read-shards.js';
-export { addSeed, type SeedSource, sealedSeedText, writeSealedSeed } from './keys/add-seed.js';
-export { dealNextKey } from './keys/deal-next-key.js';
-export { chooseFormat, type FormatRequest, horcruxSize } from './keys/export-formats.js';
-export { type ExportedKeys, type ExportRequest, exportKeys, rehearseExport } from './keys/export-keys.js';
-export { areExported, writeChains } from './keys/exported-chains.js';
-export { changePassphrase, type InitHomeKeyRequest, initHomeKey, readHomeRecipient } from './keys/home-key.js';
-export { type ListedKey, listKeys } from './keys/list-keys.js';
-export { assertNoOldKey } from './keys/new-chains.js';
-export { dealAgain } from './keys/old-shares.js';
-export { chainsWithKey } from './keys/other-holders.js';
-export { type PublicKeyForms, publicKeyForms } from './keys/public-key.js';
-export { type RemovalRequest, removeOldKey } from './keys/remove-old-key.js';
-export { findRescuedKey, planRescue, type RescuePlan, rescueInPlace } from './keys/rescue-key.js';
-export { reshare } from './keys/reshare.js';
+export { chooseFormat, type FormatRequest, horcruxSize } from './key-commands/export-formats.js';
+export { type ExportedKeys, type ExportRequest, exportKeys, rehearseExport } from './key-commands/export-keys.js';
+export { areExported, writeChains } from './key-commands/exported-chains.js';
 export {
+  changePassphrase,
   HOME_KEY_FORM,
+  type InitHomeKeyRequest,
+  initHomeKey,
   NEW_HOME_KEY_FORM,
   parseKeyOfHome,
+  readHomeRecipient,
   readKeyOfNewHome,
   type ShareLocks,
-} from './keys/share-locks.js';
-export { dealToMembers, planSplit, type SplitTarget, writeSplit } from './keys/split-keys.js';
+} from './key-commands/home-key.js';
+export { chainsWithKey, type ListedKey, listKeys } from './key-commands/list-keys.js';
+export { assertNoOldKey } from './key-commands/new-chains.js';
+export { dealAgain, reshare } from './key-commands/old-shares.js';
+export { type RemovalRequest, removeOldKey } from './key-commands/remove-old-key.js';
+export { findRescuedKey, planRescue, type RescuePlan, rescueInPlace } from './key-commands/rescue-key.js';
+export { addSeed, type SeedSource, sealedSeedText, writeSealedSeed } from './key-commands/seeds.js';
+export { dealNextKey, dealToMembers, planSplit, type SplitTarget, writeSplit } from './key-commands/split-keys.js';
+export { type PublicKeyForms, publicKeyForms } from './keystore/ed25519.js';
+export { restoredText, staleFileWarnings } from './keystore/restore-keys.js';
 export { admitNewcomers, isNewName, planAdmission } from './members/admit.js';
+export {
+  type ChangeFile,
+  decodeChange,
+  encodeChange,
+  parseChangeFile,
+  readAdmission,
+  readChangeFile,
+  renderChangeFile,
+} from './members/change-file.js';
 export { planProposalFile, writeProposalFile } from './members/proposal-file.js';
+export { filesWithClearKeys, recipientOfClearKey, sealClearKey } from './migrate/clear-offline-keys.js';
 export { migrateHome } from './migrate/home-key.js';
 export { finishReplacing } from './migrate/replacing-marker.js';
 export { tildeWarnings } from './migrate/tilde-directory.js';
-export { findMountedShares } from './mounted-files.js';
+export { findMountedShares } from './mounted/files.js';
 export {
   beginMountedHome,
   copyAddedShares,
@@ -141,17 +146,12 @@ export {
   hasMountedShares,
   sharesOnlyMounted,
   type UndoIfLocked,
-} from './mounted-home.js';
+} from './mounted/home.js';
 export { type Names, openNames } from './names.js';
-export { type NodeEndpoint, nodeEndpoint } from './node-endpoint.js';
-export { readNodeIdentity, writeNodeIdentity } from './node-identity.js';
-export { readNodeKey } from './node-key.js';
-export { ASK_AT_TERMINAL, findOfflinePassphrase, offlinePassphraseOf } from './offline-passphrase.js';
-export { findPassphrase, passphraseCommandOf } from './passphrase.js';
-export type { PassphraseCommand } from './passphrase-command.js';
-export { readYaml, type YamlProblem } from './read-yaml.js';
-export { readReceivers, SECRET_BYTES_MAX } from './receivers/read-receivers.js';
-export { type Receiver, SERVICES, type Service, type Unusable } from './receivers/services.js';
+export { handOverStates } from './other-signers/render-state.js';
+export type { PassphraseCommand } from './passphrase/command.js';
+export { findPassphrase, passphraseCommandOf } from './passphrase/find.js';
+export { ASK_AT_TERMINAL, findOfflinePassphrase, offlinePassphraseOf } from './passphrase/offline.js';
 export { type AnswerFlags, answersOf, heightsOf, plannerDeps } from './recovery/answers.js';
 export { halfRemovedTexts } from './recovery/half-removed.js';
 export {
@@ -169,11 +169,10 @@ export { peekKnowledge, type RecoveringHome, readKnowledge } from './recovery/re
 export { OLD_BACKUPS, refusalText } from './recovery/refusal-words.js';
 export { writePlan } from './recovery/write-plan.js';
 export { assertNotRetired, readRetirement, writeRetirement } from './retired.js';
-export { readEndpoints } from './rpc-endpoints.js';
-export { splitByKey } from './shares/awaits-key.js';
-export { type CurrentEpoch, readCurrentEpoch } from './shares/current-epoch.js';
-export { findFurtherChains, waitingText } from './shares/further-chains.js';
-export { checkBackupKeys, type HomeShares } from './shares/home-shares.js';
+export { type CurrentEpoch, readCurrentEpoch, removedFromCluster } from './shares-in-use/current-epoch.js';
+export { findFurtherChains, waitingText } from './shares-in-use/further-chains.js';
+export type { ShareFiles } from './shares-in-use/home-shares.js';
+export { checkBackupKeys, type HomeShares } from './shares-in-use/home-shares.js';
 export {
   assertNotLeftBehind,
   findLeftBehind,
@@ -181,17 +180,16 @@ export {
   keptText,
   keyName,
   leftBehindText,
-  shellWord,
-} from './shares/keys-aside.js';
+} from './shares-in-use/keys-aside.js';
+export { checkChainName, checkRoom, splitByKey } from './shares-in-use/listed-chains.js';
 export {
-  FIRST_EPOCH,
   identifierIn,
   type LoadedShares,
   loadAddedChain,
   loadShares,
   membersOf,
   needsPassphrase,
-} from './shares/load-shares.js';
+} from './shares-in-use/load-shares.js';
 export {
   readNextKey,
   readSwitchRecords,
@@ -199,19 +197,18 @@ export {
   switchHeightOf,
   switchRecordsSchema,
   writeSwitchRecords,
-} from './shares/next-keys.js';
-export type { ShareFiles } from './shares/share-files.js';
-export { restoredText, staleFileWarnings } from './shares/stale-files.js';
+} from './shares-in-use/next-keys.js';
 export { assertStopped } from './state/assert-stopped.js';
-export { checkStore } from './state/check-store.js';
-export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
-export { handOverStates } from './state/hand-over.js';
-export { initStore } from './state/init-store.js';
-export { createHomeStore, editHomeStore } from './state/offline-store.js';
-export { parseHeight } from './state/parse-height.js';
+export {
+  chooseFloor,
+  type Floor,
+  type FloorRequest,
+  type GivenFloor,
+  readStateFloor,
+} from './state/first-floor.js';
+export { initStore } from './state/first-store.js';
+export { editHomeStore } from './state/offline-store.js';
 export { pauseHome } from './state/pause-home.js';
-export { readState } from './state/read-state.js';
+export { checkStore, readState } from './state/read-state.js';
 export { findResetTarget, type ResetRequest, resetState } from './state/reset-state.js';
-export { type Floor, readStateFloor } from './state/state-file.js';
-export { fileProblem, readFileAsIs, readTextFile } from './text-file.js';
 export { createVerifier } from './verifier.js';

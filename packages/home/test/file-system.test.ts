@@ -11,7 +11,7 @@ vi.mock('node:fs/promises', async (original) => {
 vi.resetModules();
 // The next file in this worker must not get modules that hold the mock.
 afterAll(() => void vi.resetModules());
-const { assertPlaceForHomes, fileSystemFault } = await import('../src/checks/check-file-system.js');
+const { assertPlaceForHomes, fileSystemFault } = await import('../src/checks/file-system.js');
 const { createHomeStore, replaceHomeStore } = await import('../src/state/offline-store.js');
 const { storeDelivery } = await import('../../daemon/src/apply/delivery.js');
 afterEach(() => vi.mocked(statfs).mockReset());

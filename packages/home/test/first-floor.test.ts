@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkSign, encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { afterAll, describe, expect, it } from 'vitest';
-import { chooseFloor } from '../src/state/first-floor.js';
-import { readStateFloor } from '../src/state/state-file.js';
+import { chooseFloor, readStateFloor } from '../src/state/first-floor.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-floor-'));
 afterAll(() => rm(folder, { recursive: true }));

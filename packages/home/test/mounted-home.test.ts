@@ -3,10 +3,10 @@
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import { foldRecords } from '@quorumsign/core';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { loadConfig } from '../src/config/load-config.js';
-import { KeystoreError } from '../src/keystore/errors.js';
 import { readGroup } from '../src/keystore/share-files.js';
 import {
   beginMountedHome,
@@ -16,7 +16,7 @@ import {
   hasMountedShares,
   type MountedHome,
   sharesOnlyMounted,
-} from '../src/mounted-home.js';
+} from '../src/mounted/home.js';
 import { readStore } from '../src/store/node-store.js';
 import { makeCluster } from './homes.js';
 
@@ -139,7 +139,7 @@ describe('a home with a store', () => {
   it('takes changed files, and says whether there were any', async () => {
     await begin();
     expect(await copyMountedFiles(made.from, made.home)).toBe(false);
-    await changeConfig(made.from, 'roundMax: 1000', 'roundMax: 2000');
+    await changeConfig(made.from, 'extensions:', 'limits: { roundMax: 2000 }\n    extensions:');
     await cp(join(clusters.one, 'beta', 'tls', 'key.pem'), join(made.from, 'tls', 'key.pem'));
     expect(await copyMountedFiles(made.from, made.home)).toBe(true);
     expect((await loadConfig(made.home)).chains[0]?.limits.roundMax).toBe(2000);
@@ -164,7 +164,7 @@ describe('a home with a store', () => {
       'two.share',
     ]);
     // A share for another cosigner makes room for the right one.
-    await undo(new KeystoreError({ code: 'KEY_FILE_LOCKED', file: 'two.age', problem: 'no identity matched' }));
+    await undo(new Problem('KEY_FILE_LOCKED', 'not decrypted (no identity matched)', { place: 'two.age' }));
     expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share', SEED, SEED]);
   });
 

@@ -2,8 +2,8 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ChangeFile } from '../src/change-file.js';
 import { parseConfig } from '../src/config/parse-config.js';
+import type { ChangeFile } from '../src/members/change-file.js';
 import { renderNewcomerConfig } from '../src/members/newcomer-config.js';
 import { makeCluster } from './homes.js';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../src/config/load-config.js';
-import { dealToMembers, planSplit, writeSplit } from '../src/keys/split-keys.js';
+import { dealToMembers, planSplit, writeSplit } from '../src/key-commands/split-keys.js';
 import { readState } from '../src/state/read-state.js';
 import { findResetTarget, resetState } from '../src/state/reset-state.js';
 import { homeContext, makeCluster } from './homes.js';
@@ -22,13 +22,16 @@ async function makeHome(): Promise<{ home: string; out: string }> {
 it('a reset writes only after the approval', async () => {
   const { home } = await makeHome();
   const target = await findResetTarget({ home, config: await loadConfig(home) }, 'one');
-  const request = { ...target, claim: { floor: 3n, life: 1 }, refute: async () => undefined };
+  const request = { ...target, claim: { floor: 3n, resetNumber: 1 }, refute: async () => undefined };
   const before = await readState(home);
   await expect(
     resetState(context, { ...request, approve: () => Promise.reject(new Error('declined')) }),
   ).rejects.toThrow('declined');
   expect((await readState(home)).marks).toEqual(before.marks);
-  expect(await resetState(context, { ...request, approve: async () => {} })).toMatchObject({ kind: 'plan', life: 1 });
+  expect(await resetState(context, { ...request, approve: async () => {} })).toMatchObject({
+    kind: 'plan',
+    resetNumber: 1,
+  });
   expect((await readState(home)).marks).toMatchObject([{ chainId: 'one', height: '3' }]);
 });
 

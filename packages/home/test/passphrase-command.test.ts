@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
-import { runPassphraseCommand } from '../src/passphrase-command.js';
+import { runPassphraseCommand } from '../src/passphrase/command.js';
 
 const shell = (script: string) => ['/bin/sh', '-c', script];
 
 it('a command that hangs is given up', async () => {
   const command = { home: '/', argv: ['/bin/sleep', '600'] };
   await expect(runPassphraseCommand(command, { environment: {} }, 10)).rejects.toMatchObject({
-    detail: { code: 'PASSPHRASE_COMMAND', problem: expect.stringContaining('did not end within') },
+    code: 'PASSPHRASE_COMMAND',
+    text: expect.stringContaining('did not end within'),
   });
 });
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseConfig } from '../src/config/parse-config.js';
-import { readEndpoints } from '../src/rpc-endpoints.js';
+import { readEndpoints } from '../src/config/read-endpoints.js';
 
 let home: string;
 beforeAll(async () => {

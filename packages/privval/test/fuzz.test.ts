@@ -1,14 +1,11 @@
+import { isProblem, type Problem } from '@quorumsign/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
-import type { SecurityLayer } from '../src/channel/security-layer.js';
-import { REQUEST_BYTES_MIN } from '../src/dialer/dialer-options.js';
-import { PrivvalError } from '../src/errors.js';
-import { CallRefusal } from '../src/grpc/call-refusal.js';
-import { answerCall } from '../src/grpc/node-service.js';
-import { METHODS, type Method } from '../src/grpc/unary-message.js';
-import { encodeDelimited } from '../src/messages/framing.js';
+import type { SecurityLayer } from '../src/channel/node-channel.js';
+import { answerCall, CallRefusal, METHODS, type Method } from '../src/grpc/node-service.js';
+import { encodeDelimited, REQUEST_BYTES_MAX } from '../src/messages/framing.js';
 import { NoiseConnection } from '../src/noise/noise-connection.js';
 import { parsePeerId, peerIdOf } from '../src/noise/peer-id.js';
 import { NodeSession } from '../src/requests/node-session.js';
@@ -52,7 +49,7 @@ describe('random bytes from a peer that has not proved its identity', () => {
           try {
             for (const chunk of [head, ...rest]) expect(layer.receive(chunk).plain).toEqual([]);
           } catch (error) {
-            if (!(error instanceof PrivvalError)) throw error;
+            if (!isProblem(error, 'node')) throw error;
           }
           expect(layer.secured).toBe(false);
         }),
@@ -119,10 +116,10 @@ describeVectors('altered requests in correct frames', messageVectors, (vectors) 
             onBytes: ignore,
             onClosed: ignore,
           });
-          const failures: PrivvalError[] = [];
+          const failures: Problem[] = [];
           const expected: (string | undefined)[] = [];
           const session = new NodeSession(
-            { requestBytesMax: REQUEST_BYTES_MIN, silentMs: undefined },
+            { requestBytesMax: REQUEST_BYTES_MAX, silentMs: undefined },
             {
               channel,
               clock: new ManualClock(),

@@ -156,7 +156,7 @@ describe('a node that is sent away', () => {
     const client = new Client(`ipv4:${servers.map(targetOf).join(',')}`, ChannelCredentials.createInsecure());
     await call(client, PUB_KEY, REQUEST);
     const first = servers.find((server) => server.status().requests > 0);
-    first?.sendAway?.('it is sick');
+    first?.sendAway('it is sick');
     await until(() => first?.status().connections === 0);
     expect(await call(client, PUB_KEY, REQUEST)).toHaveProperty('body');
     client.close();
@@ -166,7 +166,7 @@ describe('a node that is sent away', () => {
   it('is served again if it has no other', async () => {
     const server = await lab.start({ mode: 'none' });
     await call(lab.client(server), PUB_KEY, REQUEST);
-    server.sendAway?.('it is sick');
+    server.sendAway('it is sick');
     expect(await call(lab.client(server), PUB_KEY, REQUEST)).toHaveProperty('code');
     expect(await call(lab.client(server), PUB_KEY, REQUEST)).toHaveProperty('body');
   });

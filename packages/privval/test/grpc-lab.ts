@@ -10,8 +10,8 @@ import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'n
 import { ChannelCredentials, Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import { createNodeAuthority, issueNodeCertificate } from '@quorumsign/net/pki';
 import { TestClock } from '../../net/test/dial/fake-dns.js';
-import { createNodeServer } from '../src/grpc/create-node-server.js';
-import type { NodeServer, NodeServerOptions, NodeServerTls } from '../src/grpc/node-server.js';
+import { NodeServer, type NodeServerOptions } from '../src/grpc/node-server.js';
+import type { NodeServerTls } from '../src/grpc/tls-files.js';
 import { CHAIN_ID, KeyBackend, recordingLogger } from './fakes.js';
 
 export interface Pair {
@@ -100,7 +100,7 @@ export class Lab {
   }
 
   make(tls: NodeServerTls, options: Partial<NodeServerOptions> = {}): NodeServer {
-    const server = createNodeServer(
+    const server = new NodeServer(
       { listen: 'grpc://127.0.0.1:0', chainId: CHAIN_ID, tls, backend: this.backend, ...options },
       { clock: this.clock, logger: this.logger, date: () => this.now },
     );

@@ -7,11 +7,10 @@ import { status } from '@grpc/grpc-js';
 import { systemClock } from '@quorumsign/base';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createNodeDialer } from '../src/dialer/create-node-dialer.js';
-import { DEFAULT_REQUEST_BYTES_MAX } from '../src/dialer/dialer-options.js';
 import { SignedProposalResponse } from '../src/gen/privval/privval.js';
 import type { NodeServer } from '../src/grpc/node-server.js';
 import { LARGEST_REQUESTS_MAX } from '../src/grpc/request-budget.js';
-import { DelimitedReader, encodeDelimited } from '../src/messages/framing.js';
+import { DelimitedReader, encodeDelimited, REQUEST_BYTES_MAX } from '../src/messages/framing.js';
 import { peerIdOf } from '../src/noise/peer-id.js';
 import { proposalSignBytes, signProposalRequest, type TestProposal } from '../src/test-node/node-messages.js';
 import { TestNode } from '../src/test-node/test-node.js';
@@ -70,7 +69,7 @@ describe.each(['tcp', 'unix', 'noise'] as const)('over %s, with default settings
     await node.start();
     const dialer = createNodeDialer(
       { address: node.address, chainId: CHAIN_ID, identityKeySeed: SEED, backend: lab.backend },
-      { clock: systemClock, logger: recordingLogger(), randomBytes },
+      { clock: systemClock, logger: recordingLogger() },
     );
     dialer.start();
     stops.push(
@@ -88,7 +87,7 @@ describe.each(['tcp', 'unix', 'noise'] as const)('over %s, with default settings
 
   it('a larger one is refused with advice that can be followed', async () => {
     const { node, dialer } = await setUp();
-    await expect(node.signProposal(seiProposal(DEFAULT_REQUEST_BYTES_MAX + 36))).rejects.toThrow();
+    await expect(node.signProposal(seiProposal(REQUEST_BYTES_MAX + 36))).rejects.toThrow();
     expect(dialer.status().lastFailure?.error).toMatch(TOO_LARGE);
   });
 });
@@ -109,7 +108,7 @@ describe.each(['none', 'one-way', 'mutual'] as const)('over gRPC in mode %s, wit
       signBytes: new Uint8Array(proposalSignBytes(seiProposal(MIB), CHAIN_ID)),
     });
     expect(server.status().refused).toBe(0);
-    expect(await ask(DEFAULT_REQUEST_BYTES_MAX + 36)).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
+    expect(await ask(REQUEST_BYTES_MAX + 36)).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
     expect(server.status().lastRefusal?.reason).toMatch(TOO_LARGE);
   });
 });

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describePublished, describeVectors } from '../../../test/support/vectors.js';
-import { MerlinTranscript } from '../src/secret-connection/merlin.js';
-import { Strobe128 } from '../src/secret-connection/strobe.js';
+import { MerlinTranscript, Strobe128 } from '../src/secret-connection/merlin.js';
 import { hex, type MerlinState, merlinVectors, ownMerlin, present, toHex } from './vectors.js';
 
 const ascii = (text: string) => Buffer.from(text, 'ascii');

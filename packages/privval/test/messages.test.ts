@@ -1,7 +1,7 @@
+import { isProblem } from '@quorumsign/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { describeVectors } from '../../../test/support/vectors.js';
-import { PrivvalError } from '../src/errors.js';
 import { DelimitedReader, encodeDelimited } from '../src/messages/framing.js';
 import type { NodeReply, NodeRequest } from '../src/messages/node-message.js';
 import { encodeReply, REPLY_BYTES_MAX } from '../src/messages/reply-encoder.js';
@@ -26,7 +26,7 @@ function decodeOrCode(bytes: Uint8Array): unknown {
   try {
     return comparable(decodeRequest(bytes));
   } catch (error) {
-    if (error instanceof PrivvalError) return error.code;
+    if (isProblem(error, 'node')) return error.code;
     throw error;
   }
 }

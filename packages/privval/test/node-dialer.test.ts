@@ -1,17 +1,16 @@
+import { Problem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
 import { parseNodeAddress } from '../src/channel/node-address.js';
-import { createNodeDialer, type NodeDialerOptions } from '../src/dialer/create-node-dialer.js';
-import { REQUEST_BYTES_MIN, resolveTuning } from '../src/dialer/dialer-options.js';
+import { createNodeDialer } from '../src/dialer/create-node-dialer.js';
 import { type DialerState, NodeDialer } from '../src/dialer/node-dialer.js';
-import { PrivvalError } from '../src/errors.js';
 import { signVoteRequest } from '../src/test-node/node-messages.js';
 import { delimit } from '../src/test-node/wire.js';
 import { CHAIN_ID, FakeChannel, KeyBackend, ManualClock, recordingLogger } from './fakes.js';
 import { hex, toHex } from './vectors.js';
 
 const PING = hex('023a00');
-const REFUSED = new PrivvalError({ code: 'CONNECT_FAILED', reason: 'ECONNREFUSED' });
-const CLOSED = new PrivvalError({ code: 'CONNECTION_CLOSED', reason: 'end of stream' });
+const REFUSED = new Problem('CONNECT_FAILED', 'nothing accepts a connection (ECONNREFUSED)');
+const CLOSED = new Problem('CONNECTION_CLOSED', "the node's end of the connection closed (end of stream)");
 const NO_FAILURES = { dns: 0, refused: 0, timeout: 0, handshake: 0, closed: 0, protocol: 0, internal: 0 };
 const VOTE = delimit(
   signVoteRequest(
@@ -29,7 +28,7 @@ function setUp() {
   const channels: FakeChannel[] = [];
   const states: DialerState[] = [];
   const dialer = new NodeDialer(
-    { address: 'tcp://node:26659', chainId: CHAIN_ID, tuning: resolveTuning({}) },
+    { address: 'tcp://node:26659', chainId: CHAIN_ID },
     {
       clock,
       logger,
@@ -74,7 +73,6 @@ describe('a dialer', () => {
       state: 'serving',
       connected: true,
       inUseForMs: 1_500,
-      lastRequestAgeMs: 1_500,
       requests: 1,
       connections: 1,
       failures: NO_FAILURES,
@@ -92,9 +90,9 @@ describe('a dialer', () => {
     clock.advance(2_000);
     last().events.onBytes(PING);
     await settled();
-    expect(dialer.status()).toMatchObject({ inUseForMs: 2_000, lastRequestAgeMs: 0 });
+    expect(dialer.status()).toMatchObject({ inUseForMs: 2_000 });
     dialer.giveUp('to others');
-    expect(dialer.status()).toMatchObject({ inUseForMs: undefined, lastRequestAgeMs: 0 });
+    expect(dialer.status()).toMatchObject({ inUseForMs: undefined });
   });
 
   it('counts its failures by cause, and reports the last one with its age', async () => {
@@ -392,7 +390,7 @@ describe('the log', () => {
     const { clock, logger, last } = setUp();
     for (const code of ['ENOENT', 'ENOENT', 'EACCES', 'ENOENT']) {
       const cause = Object.assign(new Error(code), { code });
-      last().events.onClosed(new PrivvalError({ code: 'CONNECT_FAILED', reason: code }, { cause }));
+      last().events.onClosed(new Problem('CONNECT_FAILED', `nothing accepts a connection (${code})`, { cause }));
       clock.advance(1_000);
     }
     expect(logger.lines.map(({ fields }) => String(fields.reason))).toEqual([
@@ -444,32 +442,13 @@ describe('node addresses', () => {
   });
 });
 
-describe('options', () => {
-  const base: NodeDialerOptions = {
+it('a new dialer is stopped', () => {
+  const options = {
     address: 'tcp://127.0.0.1:1',
     chainId: CHAIN_ID,
     identityKeySeed: new Uint8Array(32),
     backend: new KeyBackend(),
   };
-  const deps = { clock: new ManualClock(), logger: recordingLogger(), randomBytes: (n: number) => new Uint8Array(n) };
-
-  it.each([
-    ['requestBytesMax below the largest vote', { requestBytesMax: REQUEST_BYTES_MIN - 1 }],
-    ['requestBytesMax over 64 MiB', { requestBytesMax: 64 * 1024 * 1024 + 1 }],
-    ['redialMs 0', { redialMs: 0 }],
-    ['redialMs over a second', { redialMs: 1_001 }],
-    ['giveUpRedialMs NaN', { giveUpRedialMs: Number.NaN }],
-    ['connectTimeoutMs a fraction', { connectTimeoutMs: 100.5 }],
-    ['handshakeTimeoutMs 99', { handshakeTimeoutMs: 99 }],
-    ['silentMs below a ping', { silentMs: 3_333 }],
-    ['an empty chain id', { chainId: '' }],
-    ['a seed of 31 bytes', { identityKeySeed: new Uint8Array(31) }],
-  ])('%s is refused', (_name, changes) => {
-    expect(() => createNodeDialer({ ...base, ...changes }, deps)).toThrow('OPTION_INVALID');
-  });
-
-  it('at their limits are accepted', () => {
-    expect(resolveTuning({ redialMs: 1_000, silentMs: 5_000 })).toMatchObject({ redialMs: 1_000, silentMs: 5_000 });
-    expect(createNodeDialer(base, deps).status()).toMatchObject({ state: 'stopped', connected: false });
-  });
+  const dialer = createNodeDialer(options, { clock: new ManualClock(), logger: recordingLogger() });
+  expect(dialer.status()).toMatchObject({ state: 'stopped', connected: false });
 });

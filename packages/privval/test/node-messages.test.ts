@@ -1,8 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { describePublished, describeVectors } from '../../../test/support/vectors.js';
 import { assertExtensions, type TestNodeFamily } from '../src/test-node/node-checks.js';
-import { type SignedReply, signVoteRequest, type TestVote } from '../src/test-node/node-messages.js';
-import { rawBytesSignBytes, signBytesRequest, signRawBytesRequest } from '../src/test-node/raw-messages.js';
+import {
+  rawBytesSignBytes,
+  type SignedReply,
+  signBytesRequest,
+  signRawBytesRequest,
+  signVoteRequest,
+  type TestVote,
+} from '../src/test-node/node-messages.js';
 import { CHAIN_ID, KeyBackend } from './fakes.js';
 import { referenceDecode } from './reference-decoder.js';
 import { familyMessage, framedMessage, hex, messageVectors, ownMessages, toHex } from './vectors.js';

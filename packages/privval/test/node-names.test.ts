@@ -47,7 +47,7 @@ async function setUp() {
   dns.records.set('node', [OLD]);
   const dialer = createNodeDialer(
     { address: `tcp://node:${port}`, chainId: CHAIN_ID, identityKeySeed: randomBytes(32), backend: new KeyBackend() },
-    { clock, logger, randomBytes, addressBook: createAddressBook({ clock, lookup: dns.lookup }) },
+    { clock, logger, addressBook: createAddressBook({ clock, lookup: dns.lookup }) },
   );
   stops.push(() => dialer.stop());
   const serves = async (which: TestNode): Promise<void> => {

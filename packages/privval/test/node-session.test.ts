@@ -1,7 +1,6 @@
+import type { Problem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
-import { REQUEST_BYTES_MIN } from '../src/dialer/dialer-options.js';
-import type { PrivvalError } from '../src/errors.js';
-import { encodeDelimited } from '../src/messages/framing.js';
+import { encodeDelimited, REQUEST_BYTES_MAX } from '../src/messages/framing.js';
 import { type MessageHandler, NodeSession } from '../src/requests/node-session.js';
 import type { HandledMessage } from '../src/requests/request-handler.js';
 import { FakeChannel, ManualClock } from './fakes.js';
@@ -28,7 +27,7 @@ function setUp(options: { silentMs?: number } = {}) {
       asked.push({ bytes: toHex(bytes), signal, answer: resolve });
     });
   const session = new NodeSession(
-    { requestBytesMax: REQUEST_BYTES_MIN, silentMs: options.silentMs },
+    { requestBytesMax: REQUEST_BYTES_MAX, silentMs: options.silentMs },
     {
       channel,
       handler,
@@ -36,7 +35,7 @@ function setUp(options: { silentMs?: number } = {}) {
       events: {
         onRequest: () => happened.push('request'),
         onGaveUp: (reason) => happened.push(`gave up: ${reason}`),
-        onFailed: (error: PrivvalError) => happened.push(error.code),
+        onFailed: (error: Problem) => happened.push(error.code),
       },
     },
   );
@@ -122,7 +121,7 @@ describe('a session', () => {
   it('keeps further bytes up to a limit, and ends when more come', () => {
     const { session, happened } = setUp();
     session.receive(PING);
-    session.receive(new Uint8Array(REQUEST_BYTES_MIN + 256 * 1024));
+    session.receive(new Uint8Array(REQUEST_BYTES_MAX + 256 * 1024));
     expect(happened).toEqual(['request']);
     session.receive(new Uint8Array(1));
     expect(happened).toEqual(['request', 'REQUEST_PIPELINED']);

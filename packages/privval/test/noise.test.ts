@@ -237,7 +237,7 @@ describe('a dialer over noise://', () => {
     await node.start();
     const logger = recordingLogger();
     const options = { address: node.address, chainId: CHAIN_ID, identityKeySeed: seed, backend: new KeyBackend() };
-    const dialer = createNodeDialer(options, { clock: systemClock, logger, randomBytes: random });
+    const dialer = createNodeDialer(options, { clock: systemClock, logger });
     dialer.start();
     stops.push(
       () => node.stop(),

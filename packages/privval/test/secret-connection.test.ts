@@ -1,8 +1,8 @@
 import { createCipheriv } from 'node:crypto';
+import { isProblem } from '@quorumsign/base';
 import { expect, it } from 'vitest';
 import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
-import { PrivvalError, type PrivvalErrorCode } from '../src/errors.js';
 import { FrameOpener, FrameSealer } from '../src/secret-connection/frames.js';
 import { deriveChallenge, deriveKeys } from '../src/secret-connection/key-schedule.js';
 import { importSecretKey } from '../src/secret-connection/raw-keys.js';
@@ -18,11 +18,11 @@ function connectionOf(party: Party): SecretConnection {
   });
 }
 
-function codeOf(action: () => unknown): PrivvalErrorCode | 'none' {
+function codeOf(action: () => unknown): string {
   try {
     action();
   } catch (error) {
-    if (error instanceof PrivvalError) return error.code;
+    if (isProblem(error, 'node')) return error.code;
     throw error;
   }
   return 'none';
@@ -176,7 +176,7 @@ describeVectors('SecretConnection', secretConnectionVectors, (vectors) => {
     expect(codeOf(() => connectionOf(alice).receive(hex(`220a20${public_key}`)))).toBe('HANDSHAKE_LOW_ORDER_KEY');
   });
 
-  const refused: [name: string, bytes: string, code: PrivvalErrorCode][] = [
+  const refused: [name: string, bytes: string, code: string][] = [
     ['its own key', alice.initial_message, 'HANDSHAKE_REFLECTED'],
     ['a short key', `210a1f${'11'.repeat(31)}`, 'HANDSHAKE_MALFORMED'],
     ['a long key', `230a21${'11'.repeat(33)}`, 'HANDSHAKE_MALFORMED'],

@@ -2,7 +2,7 @@
  * Campaigns (dissertation §3.4), with pre-vote (§9.6), and campaigns that the leader orders
  * (§3.10).
  *
- * By default, a campaign begins with a pre-vote, which changes no term on any member. With a quorum
+ * A campaign begins with a pre-vote, which changes no term on any member. With a quorum
  * of pre-votes, the member enters the next term and votes for itself. Its vote requests wait until
  * this vote is on disk. Only then does its own vote count.
  */
@@ -23,14 +23,11 @@ import type { RaftState } from './state.js';
 import { successor } from './uint63.js';
 import { answerDeferred } from './voting.js';
 
-/** Begins a campaign that nobody ordered. */
+/**
+ * Begins a campaign that nobody ordered. It asks the other members whether this member could win an
+ * election, which disturbs nobody (§9.6).
+ */
 export function startCampaign(state: RaftState): void {
-  if (state.options.preVote) startPreVote(state);
-  else startVote(state, false);
-}
-
-/** Asks the other members whether this member could win an election. This disturbs nobody (§9.6). */
-function startPreVote(state: RaftState): void {
   assertInvariant(state.role !== 'leader', 'a leader does not campaign');
   state.role = 'pre-candidate';
   state.leader = undefined;

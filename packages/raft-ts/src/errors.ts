@@ -1,6 +1,6 @@
 /**
  * The errors of the core. It throws in two cases only. Either the caller made a mistake (options,
- * arguments, tickets, compaction). Or the member reached a state that the protocol rules out. That
+ * tickets, compaction). Or the member reached a state that the protocol rules out. That
  * means a defect, a disk that lost data, or a member that lies or was cloned.
  *
  * After the second kind, the process must stop, because nothing that it would do next can be
@@ -20,15 +20,11 @@ export type RaftErrorDetail =
   | { readonly code: 'TICKET_UNKNOWN'; readonly ticket: bigint; readonly newest: bigint }
   /** `compact` was called for entries that were not yet handed out as committed. */
   | { readonly code: 'COMPACT_UNAPPLIED'; readonly index: bigint; readonly applied: bigint }
-  /** A method was called with an invalid ticket or index. */
-  | { readonly code: 'ARGUMENT_INVALID'; readonly argument: string; readonly expected: string; readonly found: string }
   /**
    * The caller does not take Readys, or does not acknowledge them with `persisted`, and work piles
    * up.
    */
   | { readonly code: 'READY_BACKLOG'; readonly what: 'messages' | 'tickets'; readonly limit: number }
-  /** `random` did not return an integer in [0, bound). */
-  | { readonly code: 'RANDOM_INVALID'; readonly bound: number; readonly found: number }
   /** A term or index reached 2^63-1. */
   | { readonly code: 'LIMIT_REACHED'; readonly counter: 'term' | 'index' }
   /**
@@ -57,8 +53,8 @@ export class RaftError extends Error {
   override readonly name = 'RaftError';
   readonly detail: RaftErrorDetail;
 
-  constructor(detail: RaftErrorDetail, options?: ErrorOptions) {
-    super(`${detail.code}: ${describe(detail)}`, options);
+  constructor(detail: RaftErrorDetail) {
+    super(`${detail.code}: ${describe(detail)}`);
     this.detail = detail;
   }
 }
@@ -84,12 +80,8 @@ function describe(detail: RaftErrorDetail): string {
       return `persisted(${detail.ticket}): expected a ticket up to ${detail.newest}, the newest handed out`;
     case 'COMPACT_UNAPPLIED':
       return `compact(${detail.index}): expected an index up to ${detail.applied}, which is as far as this member has applied`;
-    case 'ARGUMENT_INVALID':
-      return `${detail.argument}: expected ${detail.expected}, found ${detail.found}`;
     case 'READY_BACKLOG':
       return `more than ${detail.limit} ${detail.what} wait; take Readys and acknowledge them with persisted()`;
-    case 'RANDOM_INVALID':
-      return `random(${detail.bound}): expected an integer in [0, ${detail.bound}), found ${detail.found}`;
     case 'LIMIT_REACHED':
       return `the ${detail.counter} reached 2^63-1; the state is corrupt`;
     case 'ENTRIES_FORGOTTEN':

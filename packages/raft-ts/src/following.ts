@@ -7,16 +7,14 @@
  * honest leader never sends a different entry there (§3.6.3). A caller that expects dishonest
  * members may call `startOver`.
  */
-import type { Entry, Snapshot } from './entry.js';
+
 import { assertInvariant, RaftError } from './errors.js';
+import { type Entry, NO_SNAPSHOT, type Snapshot } from './log.js';
 import type { AppendMessage, HeartbeatMessage, SnapshotMessage } from './message.js';
 import { becomeFollower } from './roles.js';
 import { head, type RaftState, send } from './state.js';
 import { traceEntries } from './trace.js';
 import { lesser, successor } from './uint63.js';
-
-/** The beginning of a log without compacted entries. */
-const EMPTY_LOG: Snapshot = { index: 0n, term: 0n, data: new Uint8Array(0) };
 
 /** Handles an append of the current term's leader. */
 export function handleAppend(state: RaftState, message: AppendMessage): void {
@@ -75,7 +73,7 @@ export function handleSnapshot(state: RaftState, message: SnapshotMessage): void
  * In the dissertation, committed entries are never given up.
  */
 export function startOver(state: RaftState): void {
-  replaceLog(state, EMPTY_LOG);
+  replaceLog(state, NO_SNAPSHOT);
   state.commit = 0n;
   becomeFollower(state, successor(state.term, 'term'), undefined);
 }

@@ -12,14 +12,14 @@
  * has the same index and term, but the disk is cut in between. The term kept with each ticket
  * checks this once more.
  */
-import type { Entry, Snapshot } from './entry.js';
+
 import { assertInvariant, RaftError } from './errors.js';
-import type { RaftLog } from './log.js';
+import type { Entry, RaftLog, Snapshot } from './log.js';
 import type { HardState } from './types.js';
 import { lesser } from './uint63.js';
 
 /** Maximum number of Readys that wait for `persisted`. */
-export const TICKETS_OUTSTANDING_MAX = 65_536;
+const TICKETS_OUTSTANDING_MAX = 65_536;
 
 /** What the next Ready has to write. */
 export interface StorageWork {

@@ -5,10 +5,28 @@
  * Nothing at or below the snapshot is kept. The log knows nothing about disks. {@link Journal} owns
  * it, is the only one to change it, and records which part is durable.
  */
-import type { Entry, Snapshot } from './entry.js';
+
 import { assertInvariant } from './errors.js';
 
-const NO_SNAPSHOT: Snapshot = { index: 0n, term: 0n, data: new Uint8Array(0) };
+/**
+ * One replicated log entry. An empty `data` is the no-op that a leader appends when its term starts
+ * (§6.4).
+ */
+export interface Entry {
+  readonly index: bigint;
+  readonly term: bigint;
+  readonly data: Uint8Array;
+}
+
+/** Replaces the log up to and including `index`. `data` is the caller's state there (§5.1). */
+export interface Snapshot {
+  readonly index: bigint;
+  readonly term: bigint;
+  readonly data: Uint8Array;
+}
+
+/** The beginning of a log without compacted entries. */
+export const NO_SNAPSHOT: Snapshot = { index: 0n, term: 0n, data: new Uint8Array(0) };
 
 /** One member's log. */
 export class RaftLog {

@@ -1,18 +1,9 @@
-/** Checks the options once. After that, no option is missing or out of range. */
+/** The options of a member, with their defaults and the checks on which the protocol depends. */
 import { RaftError } from './errors.js';
 import type { TraceEvent } from './trace.js';
 
 /** With more members, a quorum costs more than it protects. */
 export const MEMBERS_MAX = 15;
-
-/** Longest timeout, in ticks. It keeps tick arithmetic far from the limits of numbers. */
-export const TICKS_MAX = 1_000_000;
-
-const APPEND_BYTES_DEFAULT = 1024 * 1024;
-const INFLIGHT_DEFAULT = 256;
-const UNCOMMITTED_BYTES_DEFAULT = 64 * 1024 * 1024;
-const COMMITTED_BYTES_DEFAULT = 16 * 1024 * 1024;
-const INFLIGHT_MAX = 4096;
 
 export interface RaftOptions {
   /** This member's own name. */
@@ -28,11 +19,6 @@ export interface RaftOptions {
   readonly heartbeatTicks: number;
   /** Returns a uniform integer in [0, bound). This is the only source of randomness. */
   readonly random: (bound: number) => number;
-  /**
-   * Whether a campaign begins with a pre-vote (§9.6); default true. Without it, a member that was
-   * cut off forces an election when it comes back. Members may have different values.
-   */
-  readonly preVote?: boolean;
   /**
    * Maximum entry data in one append message, in bytes; default 1 MiB. A single larger entry is
    * still sent. An append never has more than 4,096 entries.
@@ -58,77 +44,33 @@ export interface RaftOptions {
 }
 
 /** {@link RaftOptions} with every default filled in. */
-export interface CheckedOptions {
-  readonly name: string;
-  readonly members: readonly string[];
+export interface CheckedOptions extends Required<Omit<RaftOptions, 'trace'>>, Pick<RaftOptions, 'trace'> {
   /** The members without this one. */
   readonly peers: readonly string[];
-  readonly electionTicks: number;
-  readonly heartbeatTicks: number;
-  readonly preVote: boolean;
-  readonly appendBytesMax: number;
-  readonly inflightMax: number;
-  readonly uncommittedBytesMax: number;
-  readonly committedBytesMax: number;
-  /** `random`, with a check of its result. */
-  readonly random: (bound: number) => number;
-  readonly trace: ((event: TraceEvent) => void) | undefined;
 }
 
-/**
- * @throws RaftError `OPTIONS_INVALID` names the option; the returned `random` may throw
- *   `RANDOM_INVALID` later
- */
+const DEFAULTS = {
+  appendBytesMax: 1024 * 1024,
+  inflightMax: 256,
+  uncommittedBytesMax: 64 * 1024 * 1024,
+  committedBytesMax: 16 * 1024 * 1024,
+};
+
+/** @throws RaftError `OPTIONS_INVALID` names the option */
 export function checkOptions(options: RaftOptions): CheckedOptions {
   const { name, members, heartbeatTicks, electionTicks } = options;
-  if (name === '') refuse('name', 'a name that is not empty', 'an empty one');
-  checkMembers(name, members);
-  checkInteger('heartbeatTicks', heartbeatTicks, 1, TICKS_MAX / 3);
-  // A follower must be able to miss two heartbeats in a row before it suspects the leader.
-  checkInteger('electionTicks', electionTicks, 3 * heartbeatTicks, TICKS_MAX);
-  const appendBytesMax = options.appendBytesMax ?? APPEND_BYTES_DEFAULT;
-  const inflightMax = options.inflightMax ?? INFLIGHT_DEFAULT;
-  const uncommittedBytesMax = options.uncommittedBytesMax ?? UNCOMMITTED_BYTES_DEFAULT;
-  checkInteger('appendBytesMax', appendBytesMax, 1, Number.MAX_SAFE_INTEGER);
-  checkInteger('inflightMax', inflightMax, 1, INFLIGHT_MAX);
-  checkInteger('uncommittedBytesMax', uncommittedBytesMax, 1, Number.MAX_SAFE_INTEGER);
-  const committedBytesMax = options.committedBytesMax ?? COMMITTED_BYTES_DEFAULT;
-  checkInteger('committedBytesMax', committedBytesMax, 1, Number.MAX_SAFE_INTEGER);
-  return {
-    name,
-    members,
-    peers: members.filter((member) => member !== name),
-    electionTicks,
-    heartbeatTicks,
-    preVote: options.preVote ?? true,
-    appendBytesMax,
-    inflightMax,
-    uncommittedBytesMax,
-    committedBytesMax,
-    trace: options.trace,
-    random: (bound) => {
-      const value = options.random(bound);
-      if (!Number.isInteger(value) || value < 0 || value >= bound) {
-        throw new RaftError({ code: 'RANDOM_INVALID', bound, found: value });
-      }
-      return value;
-    },
-  };
-}
-
-function checkMembers(name: string, members: readonly string[]): void {
-  if (members.length < 1 || members.length > MEMBERS_MAX) {
-    refuse('members', `1 to ${MEMBERS_MAX} names`, `${members.length}`);
-  }
-  if (members.some((member) => member === '')) refuse('members', 'names that are not empty', 'an empty name');
+  if (members.length > MEMBERS_MAX) refuse('members', `1 to ${MEMBERS_MAX} names`, `${members.length}`);
+  if (members.includes('')) refuse('members', 'names that are not empty', 'an empty name');
   if (new Set(members).size !== members.length) refuse('members', 'each name once', members.join(', '));
   if (!members.includes(name)) refuse('name', `one of the members ${members.join(', ')}`, JSON.stringify(name));
+  checkTicks('heartbeatTicks', heartbeatTicks, 1);
+  // A follower must be able to miss two heartbeats in a row before it suspects the leader.
+  checkTicks('electionTicks', electionTicks, 3 * heartbeatTicks);
+  return { ...DEFAULTS, ...options, peers: members.filter((member) => member !== name) };
 }
 
-function checkInteger(option: string, value: number, min: number, max: number): void {
-  if (!Number.isInteger(value) || value < min || value > max) {
-    refuse(option, `an integer from ${min} to ${Math.floor(max)}`, `${value}`);
-  }
+function checkTicks(option: string, ticks: number, min: number): void {
+  if (!Number.isSafeInteger(ticks) || ticks < min) refuse(option, `an integer from ${min} on`, `${ticks}`);
 }
 
 function refuse(option: string, expected: string, found: string): never {

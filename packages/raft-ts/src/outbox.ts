@@ -14,7 +14,7 @@ import { RaftError } from './errors.js';
 import type { Message } from './message.js';
 
 /** Maximum number of messages that wait for one Ready. */
-export const MESSAGES_WAITING_MAX = 65_536;
+const MESSAGES_WAITING_MAX = 65_536;
 
 /** When a message may leave. */
 export type Departure = 'at-once' | 'term-durable' | 'after-persist';

@@ -9,8 +9,7 @@
  * - `snapshot`: the follower needs compacted entries. The leader sends no appends until the
  *   snapshot has arrived.
  *
- * Invariants: `match` is below `next`. While this leader leads, `match` only rises, unless the
- * follower has lost its log (`replaced`).
+ * Invariants: `match` is below `next`. While this leader leads, `match` only rises.
  */
 import type { MemberProgress } from './types.js';
 import { greater, lesser } from './uint63.js';
@@ -141,25 +140,6 @@ export class Progress {
   restart(): void {
     this.#enter('probe');
     this.#next = greater(this.#match, this.#snapshotIndex) + 1n;
-  }
-
-  /** The follower has lost its log. No index is known to match any more. */
-  replaced(): void {
-    this.#match = 0n;
-    this.#snapshotIndex = 0n;
-    this.#enter('probe');
-    this.commitSent = 0n;
-    this.probeSent = true;
-  }
-
-  /**
-   * The snapshot did not arrive. When the follower replies again, the leader starts after the last
-   * index known to match.
-   */
-  snapshotFailed(): void {
-    this.#snapshotIndex = 0n;
-    this.restart();
-    this.probeSent = true;
   }
 
   /** A plain copy for {@link RaftStatus}. */

@@ -1,22 +1,19 @@
 /** Implements the {@link Raft} interface with the functions of the other files. */
 
 import { askAgain, countOwnVote, startCampaign, startVote } from './campaign.js';
-import type { Entry, Snapshot } from './entry.js';
 import { RaftError } from './errors.js';
 import { startOver } from './following.js';
+import type { Entry, Snapshot } from './log.js';
 import type { Message } from './message.js';
 import type { RaftOptions } from './options.js';
-import type { Raft } from './raft-interface.js';
 import { ReadyBuilder } from './ready-builder.js';
 import { propose, takeQuorumActive, tickLeader, transferLeadership, updateCommit } from './replication.js';
 import { restoreState } from './restored.js';
 import { becomeFollower, quietTicks } from './roles.js';
 import type { RaftState } from './state.js';
-import { statusOf } from './status.js';
 import { step } from './step.js';
 import { SendTracer } from './trace.js';
-import type { HardState, ProposeResult, RaftStatus, Ready, RestoredState } from './types.js';
-import { isUint63 } from './uint63.js';
+import type { HardState, ProposeResult, Raft, RaftStatus, Ready, RestoredState } from './types.js';
 import { answerDeferred, forgetLeader } from './voting.js';
 
 /**
@@ -109,15 +106,6 @@ class RaftMember implements Raft {
     progress.probeSent = true;
   }
 
-  peerReplaced(name: string): void {
-    this.#state.leading?.progress.get(name)?.replaced();
-  }
-
-  snapshotFailed(name: string): void {
-    const progress = this.#state.leading?.progress.get(name);
-    if (progress?.state === 'snapshot') progress.snapshotFailed();
-  }
-
   startOver(): void {
     startOver(this.#state);
   }
@@ -137,7 +125,6 @@ class RaftMember implements Raft {
   }
 
   persisted(ticket: bigint): void {
-    checkCounter('ticket', ticket);
     const { ticket: newest } = this.#readys;
     if (ticket > newest) throw new RaftError({ code: 'TICKET_UNKNOWN', ticket, newest });
     if (ticket <= this.#acknowledged) return;
@@ -152,7 +139,6 @@ class RaftMember implements Raft {
   }
 
   compact(index: bigint, data: Uint8Array): Snapshot {
-    checkCounter('index', index);
     const { applied, journal } = this.#state;
     const { log } = journal;
     if (index > applied) throw new RaftError({ code: 'COMPACT_UNAPPLIED', index, applied });
@@ -203,8 +189,22 @@ class RaftMember implements Raft {
   }
 }
 
-/** JavaScript callers may pass numbers. These compare with bigints, but cannot be added to them. */
-function checkCounter(argument: string, value: unknown): void {
-  if (isUint63(value)) return;
-  throw new RaftError({ code: 'ARGUMENT_INVALID', argument, expected: 'a bigint from 0 to 2^63-1', found: `${value}` });
+function statusOf(state: RaftState): RaftStatus {
+  const { options, role, term, leader, vote, commit, applied, journal, leading, ignored } = state;
+  const { firstIndex, lastIndex } = journal.log;
+  return {
+    name: options.name,
+    role,
+    term,
+    leader,
+    vote,
+    commit,
+    applied,
+    durable: journal.durableIndex,
+    firstIndex,
+    lastIndex,
+    transferTarget: leading?.transferTarget,
+    progress: leading === undefined ? [] : [...leading.progress.values()].map((peer) => peer.toStatus()),
+    ignored,
+  };
 }

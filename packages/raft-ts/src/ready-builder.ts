@@ -3,8 +3,8 @@
  * already knows.
  */
 
-import type { Entry } from './entry.js';
 import { assertInvariant } from './errors.js';
+import type { Entry } from './log.js';
 import { sendDue } from './replication.js';
 import type { RaftState } from './state.js';
 import type { HardState, Ready, SoftState } from './types.js';

@@ -11,8 +11,8 @@
  * commits by counting.
  */
 
-import type { Entry } from './entry.js';
 import { assertInvariant } from './errors.js';
+import type { Entry } from './log.js';
 import type { AppendReply, HeartbeatReply } from './message.js';
 import { Progress } from './progress.js';
 import { isQuorum, quorumIndex } from './quorum.js';

@@ -7,8 +7,13 @@
 import { handleVoteReply, startVote } from './campaign.js';
 import { RaftError } from './errors.js';
 import { handleAppend, handleHeartbeat, handleSnapshot } from './following.js';
-import type { AppendMessage, HeartbeatMessage, Message, SnapshotMessage } from './message.js';
-import { isPlausible } from './message-check.js';
+import {
+  type AppendMessage,
+  type HeartbeatMessage,
+  isPlausible,
+  type Message,
+  type SnapshotMessage,
+} from './message.js';
 import { handleAppendReply, handleHeartbeatReply } from './replication.js';
 import { becomeFollower, isLeaderFresh } from './roles.js';
 import { head, type RaftState, send } from './state.js';

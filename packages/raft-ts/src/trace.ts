@@ -6,7 +6,7 @@
  * Entries are traced without their data, which may be secret or large. A digest shows whether two
  * entries are the same.
  */
-import type { Entry } from './entry.js';
+import type { Entry } from './log.js';
 import type { Message } from './message.js';
 import type { Ready, Role } from './types.js';
 

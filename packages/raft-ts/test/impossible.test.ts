@@ -3,10 +3,10 @@
  * have other error codes.
  */
 import { describe, expect, it } from 'vitest';
-import { RaftError, UINT63_MAX } from '../src/index.js';
+import { RaftError } from '../src/index.js';
 import { Journal } from '../src/journal.js';
 import { RaftLog } from '../src/log.js';
-import { entries, leaderOfTerm1, Solo, text } from './solo.js';
+import { entries, Solo, text } from './solo.js';
 
 function errorOf(run: () => unknown): string {
   try {
@@ -66,19 +66,5 @@ describe('inside the core', () => {
   ])('%s is impossible', (_, run, message) => {
     expect(errorOf(run)).toMatch(/^INVARIANT_BROKEN: /);
     expect(errorOf(run)).toContain(message);
-  });
-});
-
-describe('arguments', () => {
-  const leader = leaderOfTerm1();
-  it.each([
-    ['a negative ticket', () => leader.raft.persisted(-1n)],
-    ['a ticket beyond 2^63-1', () => leader.raft.persisted(UINT63_MAX + 1n)],
-    ['a negative index', () => leader.raft.compact(-1n, text(''))],
-    // JavaScript callers may pass numbers in spite of the types.
-    ['a ticket that is a number', () => leader.raft.persisted(1 as unknown as bigint)],
-    ['an index that is a number', () => leader.raft.compact(1 as unknown as bigint, text(''))],
-  ])('%s is refused', (_, run) => {
-    expect(errorOf(run)).toMatch(/^ARGUMENT_INVALID: /);
   });
 });

@@ -1,7 +1,7 @@
-/** What the caller's options and reports change. */
+/** What the caller's options change. */
 import { describe, expect, it } from 'vitest';
 import { formatTraceEvent, type TraceEvent } from '../src/index.js';
-import { entries, leaderOfTerm1, of, Solo, text } from './solo.js';
+import { entries, Solo, text } from './solo.js';
 
 describe('committedBytesMax', () => {
   const committedIn = (committedBytesMax: number) => {
@@ -28,51 +28,6 @@ describe('committedBytesMax', () => {
     solo.receive('append', 'b', 1n, { entries: large, commit: 1n });
     solo.raft.persisted(solo.take().ticket);
     expect(solo.take().committed).toEqual(large);
-  });
-});
-
-describe('preVote', () => {
-  it('false: a campaign enters the next term at once, both after a timeout and when the caller asks for it', () => {
-    for (const campaign of [(solo: Solo) => solo.tick(10), (solo: Solo) => solo.raft.campaign()]) {
-      const solo = new Solo({ options: { preVote: false } });
-      campaign(solo);
-      expect(solo.raft.status()).toMatchObject({ role: 'candidate', term: 1n, vote: 'a' });
-    }
-  });
-
-  it('false: the member still answers pre-votes of others', () => {
-    const solo = new Solo({ options: { preVote: false } });
-    solo.receive('pre-vote', 'b', 1n);
-    expect(of(solo.settle(), 'pre-vote-reply')).toMatchObject([{ granted: true }]);
-  });
-});
-
-describe('snapshotFailed', () => {
-  const sending = () => {
-    const solo = new Solo({ term: 1n, snapshot: { index: 5n, term: 1n, data: text('') } });
-    solo.lead();
-    solo.receive('append-reply', 'b', 2n, { index: 5n });
-    solo.settle();
-    return solo;
-  };
-
-  it('goes back to the last entry known to match, and sends the snapshot again when the follower replies', () => {
-    const solo = sending();
-    expect(solo.raft.status().progress[0]).toMatchObject({ state: 'snapshot' });
-    solo.raft.snapshotFailed('b');
-    expect(solo.raft.status().progress[0]).toMatchObject({ state: 'probe', next: 1n });
-    expect(of(solo.settle(), 'snapshot')).toEqual([]);
-    solo.receive('heartbeat-reply', 'b', 2n);
-    expect(of(solo.settle(), 'snapshot')).toMatchObject([{ to: 'b', snapshot: { index: 5n } }]);
-  });
-
-  it('changes nothing for a follower without a snapshot, for a stranger, or on a member that does not lead', () => {
-    const solo = leaderOfTerm1();
-    const before = solo.raft.status();
-    solo.raft.snapshotFailed('b');
-    solo.raft.snapshotFailed('z');
-    expect(solo.raft.status()).toEqual(before);
-    expect(() => new Solo().raft.snapshotFailed('b')).not.toThrow();
   });
 });
 

@@ -46,16 +46,8 @@ describe('options', () => {
     ['half a tick', { heartbeatTicks: 1.5 }],
     ['an election timeout below three heartbeats', { electionTicks: 29, heartbeatTicks: 10 }],
     ['an endless election timeout', { electionTicks: Number.POSITIVE_INFINITY }],
-    ['appends of no bytes', { appendBytesMax: 0 }],
-    ['an empty window', { inflightMax: 0 }],
-    ['a window that is too wide', { inflightMax: 4097 }],
-    ['no uncommitted bytes', { uncommittedBytesMax: -1 }],
   ])('refuses %s', (_, options) => {
     expect(codeOf(() => createRaft({ ...OPTIONS, ...options }, FRESH))).toBe('OPTIONS_INVALID');
-  });
-
-  it.each([-1, 10, 0.5, Number.NaN])('refuses %d from random(10)', (value) => {
-    expect(codeOf(() => createRaft({ ...OPTIONS, random: () => value }, FRESH))).toBe('RANDOM_INVALID');
   });
 });
 

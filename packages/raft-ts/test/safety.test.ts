@@ -30,8 +30,8 @@ describe('§3.2, the properties', () => {
 
 describe('§3.3, terms', () => {
   it('§3.3: the term rises by one with each campaign, and to any newer term that the member hears of', () => {
-    const solo = new Solo({ term: 3n, options: { preVote: false } });
-    solo.raft.campaign();
+    const solo = new Solo({ term: 3n });
+    solo.raft.campaign(true);
     expect(solo.raft.term).toBe(4n);
     solo.receive('vote-reply', 'b', 9n);
     expect(solo.raft.status()).toMatchObject({ role: 'follower', term: 9n, vote: undefined });
@@ -93,11 +93,11 @@ describe('§3.8, the state on disk', () => {
   });
 
   it('§3.8: a candidate counts its own vote when this vote is on disk, not after an earlier write', () => {
-    const solo = new Solo({ options: { preVote: false } });
+    const solo = new Solo();
     solo.receive('append', 'b', 1n, { entries: entries(1n, 1n) });
     const early = solo.take();
     solo.raft.leaderLost('b');
-    solo.raft.campaign();
+    solo.raft.campaign(true);
     const own = solo.take();
     solo.receive('vote-reply', 'c', 2n, { granted: true });
     solo.raft.persisted(early.ticket);

@@ -105,10 +105,8 @@ export class Schedule {
         member.raft.peerReachable(peer);
         return;
       case 5:
-        member.raft.peerUnreachable(peer);
-        return;
       case 6:
-        member.raft.snapshotFailed(peer);
+        member.raft.peerUnreachable(peer);
         return;
       default:
         member.compact();

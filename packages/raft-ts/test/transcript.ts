@@ -44,7 +44,7 @@ export class Transcript {
       case 'options':
         for (const option of rest) {
           const [key = '', value = ''] = option.split('=');
-          this.#options = { ...this.#options, [key]: value === 'false' ? false : Number(value) };
+          this.#options = { ...this.#options, [key]: Number(value) };
         }
         break;
       case 'turns':
@@ -95,9 +95,6 @@ export class Transcript {
         return;
       case 'unreachable':
         member.raft.peerUnreachable(argument);
-        return;
-      case 'snapshot-failed':
-        member.raft.snapshotFailed(argument);
         return;
       case 'transfer':
         this.#say(`${member.raft.transferLeadership(argument)}`);

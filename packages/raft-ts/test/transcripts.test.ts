@@ -20,11 +20,9 @@ const SCRIPTS = [
   ['check-quorum', 'a leader without a quorum steps down'],
   ['partition', 'a leader in the minority is replaced, and its uncommitted entries with it'],
   ['slow-disk', 'commits past a leader with a slow disk, and survives its crash'],
-  ['no-pre-vote', 'without pre-vote, a member that was cut off comes back with a newer term'],
   ['figure-8', 'figure 3.7 (figure 8 of the paper), (a) to (d): an old entry on a majority is not committed'],
   ['figure-8-committed', 'figure 3.7 (figure 8 of the paper), (e): with an entry of its own term it is'],
   ['transfer-failures', 'a transfer whose target or leader dies, or that is replaced'],
-  ['snapshot-failed', 'a snapshot that is lost is sent again when the follower is heard'],
   ['rejoin', 'a member that was cut off for long comes back in the term in which it left'],
 ] as const;
 

@@ -1,12 +1,15 @@
 import { decodeRequest, type NodeReply, type NodeRequest } from '@quorumsign/privval';
 import { describe, expect, it } from 'vitest';
 import { nextHeight } from '../../core/src/signing/keys/node-height.js';
-import { pubKeyRequest, signProposalRequest } from '../../privval/src/test-node/node-messages.js';
-import { signBytesRequest, signRawBytesRequest } from '../../privval/src/test-node/raw-messages.js';
+import {
+  pubKeyRequest,
+  signBytesRequest,
+  signProposalRequest,
+  signRawBytesRequest,
+} from '../../privval/src/test-node/node-messages.js';
 import { isBetweenBlocks, PING_MS, SILENT_MS } from '../src/core/chain-relay.js';
 import { witnessesOf } from '../src/core/cosigners.js';
-import { LATE_MS_MIN } from '../src/core/patience.js';
-import { FALLBACK_MS } from '../src/core/poll.js';
+import { FALLBACK_MS, LATE_MS_MIN } from '../src/core/poll.js';
 import { Lab } from './core-lab.js';
 import { BLOCK, CHAIN, honestReply, KEY, KEY_REQUEST, NEXT_KEY, voteAt, voteRequest } from './signer.js';
 

@@ -1,13 +1,13 @@
 /** The rule for vote extensions, which have no step and no mark of their own. */
 
-import { SignBytesError } from './errors.js';
+import { SignStateError } from './errors.js';
 import { type ParsedSignBytes, parseExtensionSignBytes } from './sign-bytes.js';
 
 /**
  * An extension is signed only together with its own non-nil precommit. Both must have the same
  * chain, height and round.
  *
- * @throws SignBytesError; `EXTENSION_FOREIGN` for an extension of another vote
+ * @throws SignStateError; `EXTENSION_FOREIGN` for an extension of another vote
  */
 export function assertExtensionOf(message: ParsedSignBytes, extensionSignBytes: Uint8Array): void {
   if (message.step !== 'precommit' || message.blockId === undefined)
@@ -17,6 +17,6 @@ export function assertExtensionOf(message: ParsedSignBytes, extensionSignBytes: 
     throw foreign('an extension of another vote: it is signed only beside the precommit it belongs to');
 }
 
-function foreign(problem: string): SignBytesError {
-  return new SignBytesError({ code: 'EXTENSION_FOREIGN', problem });
+function foreign(problem: string): SignStateError {
+  return new SignStateError('EXTENSION_FOREIGN', problem);
 }

@@ -7,8 +7,8 @@
  * height, round, step and chain must be the same as in the sign bytes.
  */
 
+import { SignStateError } from './errors.js';
 import { type Hrs, ROUND_MAX, STEP_NUMBER, type Step } from './hrs.js';
-import { MarkRecordError } from './mark-record-error.js';
 import type { Mark } from './rule.js';
 import { type ParsedSignBytes, parseSignBytes } from './sign-bytes.js';
 import { decodeUtf8, encodeUtf8 } from './utf8.js';
@@ -58,26 +58,25 @@ export function encodeMarkRecord(record: MarkRecord): Uint8Array {
 /**
  * Decodes a mark.
  *
- * @throws MarkRecordError if the version is not 1, or if the record is damaged or contradicts
+ * @throws SignStateError if the version is not 1, or if the record is damaged or contradicts
  *   itself
- * @throws SignBytesError if its sign bytes are not valid
+ * @throws SignStateError if its sign bytes are not valid
  */
 export function decodeMarkRecord(bytes: Uint8Array): MarkRecord {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length < 1 || view.getUint8(0) !== VERSION) {
-    throw new MarkRecordError(`version ${VERSION}`, bytes.length < 1 ? 'nothing' : `version ${view.getUint8(0)}`);
+    throw damaged(`version ${VERSION}`, bytes.length < 1 ? 'nothing' : `version ${view.getUint8(0)}`);
   }
-  if (bytes.length < FIXED_BYTES) throw new MarkRecordError(`at least ${FIXED_BYTES} bytes`, `${bytes.length}`);
+  if (bytes.length < FIXED_BYTES) throw damaged(`at least ${FIXED_BYTES} bytes`, `${bytes.length}`);
   const chainEnd = FIXED_BYTES + view.getUint16(23, true);
-  if (bytes.length < chainEnd + 4) throw new MarkRecordError(`a chain id to byte ${chainEnd}`, `${bytes.length} bytes`);
+  if (bytes.length < chainEnd + 4) throw damaged(`a chain id to byte ${chainEnd}`, `${bytes.length} bytes`);
   const signBytesLength = view.getUint32(chainEnd, true);
   if (bytes.length !== chainEnd + 4 + signBytesLength) {
-    throw new MarkRecordError(`${chainEnd + 4 + signBytesLength} bytes`, `${bytes.length}`);
+    throw damaged(`${chainEnd + 4 + signBytesLength} bytes`, `${bytes.length}`);
   }
   const step = STEPS[view.getUint8(13) - 1];
   const flags = view.getUint8(14);
-  if (step === undefined || flags > 1)
-    throw new MarkRecordError('step 1 to 3 and flags 0 or 1', `${bytes[13]}, ${flags}`);
+  if (step === undefined || flags > 1) throw damaged('step 1 to 3 and flags 0 or 1', `${bytes[13]}, ${flags}`);
   const record: Omit<MarkRecord, 'signBytes'> & { signBytes: MarkRecord['signBytes'] } = {
     height: view.getBigUint64(1, true),
     round: view.getUint32(9, true),
@@ -87,13 +86,10 @@ export function decodeMarkRecord(bytes: Uint8Array): MarkRecord {
     signBytes: undefined,
   };
   if (record.height > 2n ** 63n - 1n || record.round > ROUND_MAX || !Number.isSafeInteger(record.timeMs)) {
-    throw new MarkRecordError(
-      'an int64 height, an int32 round and a time',
-      `${record.height}, ${record.round}, ${record.timeMs}`,
-    );
+    throw damaged('an int64 height, an int32 round and a time', `${record.height}, ${record.round}, ${record.timeMs}`);
   }
   if (flags === 0) {
-    if (signBytesLength !== 0) throw new MarkRecordError('no sign bytes', `${signBytesLength} bytes`);
+    if (signBytesLength !== 0) throw damaged('no sign bytes', `${signBytesLength} bytes`);
     return record;
   }
   const signBytes = parseSignBytes(bytes.subarray(chainEnd + 4));
@@ -104,7 +100,7 @@ export function decodeMarkRecord(bytes: Uint8Array): MarkRecord {
 
 function decodeChainId(bytes: Uint8Array): string {
   const text = decodeUtf8(bytes);
-  if (text === undefined) throw new MarkRecordError('a chain id in UTF-8', 'other bytes');
+  if (text === undefined) throw damaged('a chain id in UTF-8', 'other bytes');
   return text;
 }
 
@@ -114,5 +110,10 @@ function assertSame(record: Hrs & { chainId: string }, signBytes: ParsedSignByte
     record.round === signBytes.round &&
     record.step === signBytes.step &&
     record.chainId === signBytes.chainId;
-  if (!same) throw new MarkRecordError('the height, round, step and chain of the sign bytes', 'others');
+  if (!same) throw damaged('the height, round, step and chain of the sign bytes', 'others');
+}
+
+function damaged(expected: string, found: string): SignStateError {
+  const text = `stored mark: expected ${expected}, found ${found}; do not start this cosigner on this store`;
+  return new SignStateError('MARK_RECORD', text);
 }

@@ -11,7 +11,7 @@
  * because CometBFT writes timestamps and part set headers like this.
  */
 
-import { SignBytesError } from './errors.js';
+import { SignStateError } from './errors.js';
 import { decodeUtf8, encodeUtf8 } from './utf8.js';
 
 const WIRE_VARINT = 0;
@@ -229,6 +229,6 @@ export class ProtoReader {
   }
 }
 
-function malformed(problem: string, offset: number): SignBytesError {
-  return new SignBytesError({ code: 'SIGN_BYTES_MALFORMED', problem, offset });
+function malformed(problem: string, offset: number): SignStateError {
+  return new SignStateError('SIGN_BYTES_MALFORMED', `expected canonical protobuf, found ${problem} at byte ${offset}`);
 }

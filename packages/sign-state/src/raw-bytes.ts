@@ -19,7 +19,7 @@
  * cosigner checks the bytes itself.
  */
 
-import { SignBytesError } from './errors.js';
+import { SignStateError } from './errors.js';
 import { ProtoReader, ProtoWriter } from './proto.js';
 import { CHAIN_ID_BYTES_MAX, equalBytes, parseExtensionSignBytes, parseSignBytes } from './sign-bytes.js';
 import { encodeUtf8 } from './utf8.js';
@@ -115,7 +115,7 @@ function parseCelestia(bytes: Uint8Array): CelestiaRawBytes | undefined {
     const { length } = encodeUtf8(found.chainId);
     return length <= CHAIN_ID_BYTES_MAX && equalBytes(encodeCelestiaRawBytes(found), bytes) ? found : undefined;
   } catch (error) {
-    if (error instanceof SignBytesError) return undefined;
+    if (error instanceof SignStateError) return undefined;
     throw error;
   }
 }
@@ -132,7 +132,7 @@ function isSignBytes(bytes: Uint8Array): boolean {
       return true;
     } catch (error) {
       // Any other error does not prove that the bytes are harmless. So they are not signed.
-      if (error instanceof SignBytesError) return false;
+      if (error instanceof SignStateError) return false;
       throw error;
     }
   });

@@ -12,7 +12,7 @@
  * Reference: cometbft/cometbft v0.38.25 types/canonical.go, proto/tendermint/types/canonical.proto.
  */
 
-import { SignBytesError } from './errors.js';
+import { SignStateError } from './errors.js';
 import type { Step } from './hrs.js';
 import { ProtoReader, ProtoWriter } from './proto.js';
 import { encodeUtf8 } from './utf8.js';
@@ -99,7 +99,7 @@ export interface ParsedSignBytes {
 /**
  * Encodes the delimited sign bytes of a prevote or precommit.
  *
- * @throws SignBytesError `SIGN_BYTES_RANGE` for a value that a vote cannot have
+ * @throws SignStateError `SIGN_BYTES_RANGE` for a value that a vote cannot have
  */
 export function encodeVoteSignBytes(vote: CanonicalVote): Uint8Array {
   assertCommon(vote);
@@ -116,7 +116,7 @@ export function encodeVoteSignBytes(vote: CanonicalVote): Uint8Array {
 /**
  * Encodes the delimited sign bytes of a proposal.
  *
- * @throws SignBytesError `SIGN_BYTES_RANGE` for a value that a proposal cannot have
+ * @throws SignStateError `SIGN_BYTES_RANGE` for a value that a proposal cannot have
  */
 export function encodeProposalSignBytes(proposal: CanonicalProposal): Uint8Array {
   assertCommon(proposal);
@@ -137,7 +137,7 @@ export function encodeProposalSignBytes(proposal: CanonicalProposal): Uint8Array
 /**
  * Encodes the delimited sign bytes of a vote extension.
  *
- * @throws SignBytesError `SIGN_BYTES_RANGE`
+ * @throws SignStateError `SIGN_BYTES_RANGE`
  */
 export function encodeExtensionSignBytes(extension: CanonicalExtension): Uint8Array {
   assertHeightAndRound(extension);
@@ -153,7 +153,7 @@ export function encodeExtensionSignBytes(extension: CanonicalExtension): Uint8Ar
  * Parses the sign bytes of a vote or proposal, strictly.
  *
  * @param bytes - delimited canonical protobuf, at most {@link SIGN_BYTES_MAX} bytes
- * @throws SignBytesError `SIGN_BYTES_SIZE`, `SIGN_BYTES_MALFORMED`, `SIGN_BYTES_RANGE` or
+ * @throws SignStateError `SIGN_BYTES_SIZE`, `SIGN_BYTES_MALFORMED`, `SIGN_BYTES_RANGE` or
  *   `SIGN_BYTES_NOT_CANONICAL`
  */
 export function parseSignBytes(bytes: Uint8Array): ParsedSignBytes {
@@ -187,7 +187,7 @@ export function tryParseSignBytes(bytes: Uint8Array): ParsedSignBytes | undefine
   try {
     return parseSignBytes(bytes);
   } catch (error) {
-    if (error instanceof SignBytesError) return undefined;
+    if (error instanceof SignStateError) return undefined;
     throw error;
   }
 }
@@ -301,18 +301,15 @@ function assertHeightAndRound({ height, round }: { height: bigint; round: number
 
 function assertCanonical(found: Uint8Array, canonical: Uint8Array): void {
   if (!equalBytes(found, canonical)) {
-    throw new SignBytesError({
-      code: 'SIGN_BYTES_NOT_CANONICAL',
-      foundBytes: found.length,
-      canonicalBytes: canonical.length,
-    });
+    const text = `expected the canonical encoding (${canonical.length} bytes), found another one (${found.length} bytes)`;
+    throw new SignStateError('SIGN_BYTES_NOT_CANONICAL', text);
   }
 }
 
-function tooLarge(foundBytes: number, limitBytes: number): SignBytesError {
-  return new SignBytesError({ code: 'SIGN_BYTES_SIZE', foundBytes, limitBytes });
+function tooLarge(foundBytes: number, limitBytes: number): SignStateError {
+  return new SignStateError('SIGN_BYTES_SIZE', `expected at most ${limitBytes} bytes, found ${foundBytes}`);
 }
 
-function range(field: string, expected: string, found: unknown): SignBytesError {
-  return new SignBytesError({ code: 'SIGN_BYTES_RANGE', field, expected, found: String(found) });
+function range(field: string, expected: string, found: unknown): SignStateError {
+  return new SignStateError('SIGN_BYTES_RANGE', `${field}: expected ${expected}, found ${String(found)}`);
 }

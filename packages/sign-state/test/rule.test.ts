@@ -9,9 +9,8 @@ import {
   encodeVoteSignBytes,
   type Mark,
   type MarkRecord,
-  MarkRecordError,
   parseSignBytes,
-  SignBytesError,
+  SignStateError,
   type Step,
 } from '../src/index.js';
 import { fromHex, voteArbitrary } from './arbitraries.js';
@@ -104,7 +103,7 @@ describe('the stored mark', () => {
     for (const record of records) {
       const bytes = encodeMarkRecord(record);
       for (let length = 0; length < bytes.length; length++) {
-        expect(() => decodeMarkRecord(bytes.subarray(0, length))).toThrow(MarkRecordError);
+        expect(() => decodeMarkRecord(bytes.subarray(0, length))).toThrow('MARK_RECORD');
       }
       bytes[0] = 2;
       expect(() => decodeMarkRecord(bytes)).toThrow(/expected version 1, found version 2/);
@@ -113,7 +112,7 @@ describe('the stored mark', () => {
 
   it('refuses sign bytes that say another height than the record', () => {
     const bytes = encodeMarkRecord({ ...records[0], height: 8n } as MarkRecord);
-    expect(() => decodeMarkRecord(bytes)).toThrow(MarkRecordError);
+    expect(() => decodeMarkRecord(bytes)).toThrow('MARK_RECORD');
   });
 
   it('reads a flipped bit as an error or as another mark, never as a crash', () => {
@@ -124,7 +123,7 @@ describe('the stored mark', () => {
       try {
         expect(encodeMarkRecord(decodeMarkRecord(flipped))).toEqual(flipped);
       } catch (error) {
-        expect(error instanceof MarkRecordError || error instanceof SignBytesError).toBe(true);
+        expect(error instanceof SignStateError).toBe(true);
       }
     }
   });

@@ -9,7 +9,7 @@ import {
   parseExtensionSignBytes,
   parseSignBytes,
   SIGN_BYTES_MAX,
-  SignBytesError,
+  SignStateError,
 } from '../src/index.js';
 import { fromHex, proposalArbitrary, voteArbitrary } from './arbitraries.js';
 
@@ -94,7 +94,7 @@ describeVectors('sign bytes', vectors, ({ cases }) => {
     for (const row of cases.filter((each) => each.kind !== 'vote_extension')) {
       const bytes = fromHex(row.sign_bytes);
       for (let length = 0; length < bytes.length; length++) {
-        expect(() => parseSignBytes(bytes.subarray(0, length))).toThrow(SignBytesError);
+        expect(() => parseSignBytes(bytes.subarray(0, length))).toThrow(SignStateError);
       }
       for (let bit = 0; bit < bytes.length * 8; bit++) {
         const flipped = bytes.slice();
@@ -103,7 +103,7 @@ describeVectors('sign bytes', vectors, ({ cases }) => {
         try {
           if (Buffer.compare(parseSignBytes(flipped).bytes, flipped) !== 0) expect.fail(`${row.name}, bit ${bit}`);
         } catch (error) {
-          if (!(error instanceof SignBytesError)) throw error;
+          if (!(error instanceof SignStateError)) throw error;
         }
       }
     }

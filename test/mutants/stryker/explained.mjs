@@ -19,7 +19,14 @@ export const EXPLAINED = {
   'packages/core/src/signing/holds/entries.ts': [
     because('It is only compared with other values, and then replaced.', ["'unknown'", '""']),
   ],
-  'packages/core/src/signing/holds/highest-of.ts': [because('The order is not 0 there.', ['order > 0', 'order >= 0'])],
+  'packages/core/src/signing/holds/agreement.ts': [
+    because('The order is not 0 there.', ['order > 0', 'order >= 0']),
+    because(
+      'A sort puts undefined last.',
+      ['marks.filter((mark) => mark !== undefined)', 'marks'],
+      ['mark !== undefined', 'true'],
+    ),
+  ],
   'packages/core/src/signing/holds/first-records.ts': [strings(1), BY_OPERATOR],
   'packages/core/src/signing/holds/quiet-blocks.ts': [
     strings(4),
@@ -27,7 +34,7 @@ export const EXPLAINED = {
   ],
   'packages/core/src/signing/signer/share-release.ts': [
     because('Only a bug in the parser throws another error, and no share leaves either way.', [
-      '!(error instanceof SignBytesError)',
+      '!(error instanceof SignStateError)',
       'false',
     ]),
   ],
@@ -35,7 +42,7 @@ export const EXPLAINED = {
   'packages/daemon/src/backup/backup-watch.ts': [
     because('It only matters whether the value changes.', ['rotation !== undefined', 'rotation === undefined']),
   ],
-  'packages/core/src/recovery/copies.ts': [because('No cosigner has this name.', FILLED)],
+  'packages/core/src/recovery/attendance.ts': [because('No cosigner has this name.', FILLED, FILLED)],
   'packages/core/src/recovery/plan-recovery.ts': [
     strings(1),
     because('No chain has this id.', FILLED),
@@ -48,17 +55,22 @@ export const EXPLAINED = {
       ['height === undefined', 'false'],
       ['drafted === undefined', 'false'],
     ),
+    because('Every machine puts the same text into the hash.', ["''", '"Stryker was here!"'], ["'pooled'", '""']),
+    because('The chains come from the same homes in the same order on every machine.', [
+      'chains.map(({ chainId, height }) => `\u0024{chainId}=\u0024{height}`).sort()',
+      'chains.map(({ chainId, height }) => `\u0024{chainId}=\u0024{height}`)',
+    ]),
     because('Either of the two homes gives the same name.', ['at + 1', 'at - 1']),
   ],
   'packages/core/src/recovery/recovered-chains.ts': [strings(1), BY_OPERATOR],
   'packages/core/src/recovery/recovered-holds.ts': [
     strings(2),
-    because('Without it there is no message of this chain either.', ['foreign === undefined', 'false']),
-    because('`NO_RECORD` has the same values.', ['{ foreign: undefined, isEveryKey: false }', '{}']),
+    because('Without it there is no message of this chain either.', ['provenVote === undefined', 'false']),
+    because('`NO_RECORD` has the same values.', ['{ provenVote: undefined, isEveryKey: false }', '{}']),
   ],
-  'packages/core/src/recovery/recovered-lives.ts': [
+  'packages/core/src/recovery/recovered-resets.ts': [
     strings(1),
-    because('`othersOf` leaves the current life out.', ['of < life', 'of <= life']),
+    because('`othersOf` leaves the current reset number out.', ['of < resetNumber', 'of <= resetNumber']),
   ],
   'packages/core/src/recovery/recovered-marks.ts': [
     strings(2),
@@ -74,17 +86,21 @@ export const EXPLAINED = {
     strings(2),
     BY_OPERATOR,
     because(
-      'Nothing is at stake if the life stays.',
-      ['life > from', 'life >= from'],
-      ['claim.life > from', 'claim.life >= from'],
+      'Nothing is at stake if the reset number stays.',
+      ['resetNumber > from', 'resetNumber >= from'],
+      ['claim.resetNumber > from', 'claim.resetNumber >= from'],
     ),
-    because('`othersOf` leaves the current life out.', ['of < life', 'of <= life'], ['life > from', 'life >= from']),
+    because(
+      '`othersOf` leaves the current reset number out.',
+      ['of < resetNumber', 'of <= resetNumber'],
+      ['resetNumber > from', 'resetNumber >= from'],
+    ),
     because('The gate is shown a vote only if the store knows a height.', ['dropped?.height', 'dropped.height']),
     because(
       'Only a bug in the decoder throws another error.',
-      ['error instanceof PeerInputError', 'true'],
+      ["isProblem(error, 'peer-input')", 'true'],
       [
-        "{ if (error instanceof PeerInputError) return undefined; // Only a liar's closing cannot be read. throw error; }",
+        "{ if (isProblem(error, 'peer-input')) return undefined; // Only a liar's closing cannot be read. throw error; }",
         '{}',
       ],
     ),

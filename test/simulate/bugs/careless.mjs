@@ -24,7 +24,7 @@ export const CARELESS_BUGS = [
   ),
   careless(
     'a mistyped floor stays for good',
-    patch('record-keeper', 'floor !== undefined && withdrawn.includes(height)', 'false'),
+    patch('record-keeper', 'floor !== undefined && correctedFloors.includes(height)', 'false'),
   ),
   careless(
     'a mark voids standBy',
@@ -45,8 +45,12 @@ export const CARELESS_BUGS = [
   careless('an old floor counts after a reset', patch('gate', 'isOldFile || isOldState', 'isOldState')),
   careless(
     'a used reset number forgets again',
-    patch('../../recovery/reset', '{ chainId, life, configuredFloor', '{ chainId, configuredFloor'),
-    patch('../../recovery/reset', 'const from = before.life;', 'const from = before.life;\n  const life = from + 1;'),
+    patch('../../recovery/reset', '{ chainId, resetNumber, configuredFloor', '{ chainId, configuredFloor'),
+    patch(
+      '../../recovery/reset',
+      'const from = before.resetNumber;',
+      'const from = before.resetNumber;\n  const resetNumber = from + 1;',
+    ),
   ),
   careless('a chain that goes on is reset', patch('../../recovery/reset', 'signed: vote,', 'signed: undefined,')),
   careless('the key is not recorded', patch('entries', 'keys = keysAfter(before, entry, facts)', 'keys = entry.keys')),

@@ -22,7 +22,7 @@ export const RECOVERY_BUGS = [
   ),
   planted(
     'a snapshot is not found by what another home remembers',
-    'copies.ts',
+    'attendance.ts',
     'own.stand.batches < seen.batches',
     'own.stand.batches < 0n',
   ),

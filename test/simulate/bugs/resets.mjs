@@ -1,4 +1,4 @@
-// Bugs in `state reset`, and in the lives of a chain.
+// Bugs in `state reset`, and in the resets of a chain.
 
 import { bug, EPOCHS, REPORTS, STATE } from './bug.mjs';
 
@@ -7,47 +7,57 @@ const RESETS = { resets: 1 };
 
 export const RESET_BUGS = [
   bug(
-    'a reset drops the mark of the life that it leaves',
-    [{ file: RESET, from: 'others: othersOf(marks, life),', to: 'others: new Map(),' }],
+    'a reset drops the mark of the reset number that it leaves',
+    [{ file: RESET, from: 'others: othersOf(marks, resetNumber),', to: 'others: new Map(),' }],
     RESETS,
   ),
   bug(
-    'a repeated reset begins one more life',
+    'a repeated reset begins one more reset number',
     [
-      { file: RESET, from: '{ chainId, life, configuredFloor', to: '{ chainId, configuredFloor' },
-      { file: RESET, from: 'const from = before.life;', to: 'const from = before.life;\n  const life = from + 1;' },
+      { file: RESET, from: '{ chainId, resetNumber, configuredFloor', to: '{ chainId, configuredFloor' },
+      {
+        file: RESET,
+        from: 'const from = before.resetNumber;',
+        to: 'const from = before.resetNumber;\n  const resetNumber = from + 1;',
+      },
     ],
     RESETS,
   ),
   bug(
-    'a reset takes the old mark into the new life',
-    [{ file: RESET, from: 'const kept = marks.get(life) ??', to: 'const kept = own ?? marks.get(life) ??' }],
+    'a reset takes the old mark into the new reset number',
+    [
+      {
+        file: RESET,
+        from: 'const kept = marks.get(resetNumber) ??',
+        to: 'const kept = own ?? marks.get(resetNumber) ??',
+      },
+    ],
     RESETS,
   ),
   bug(
-    'after a reset, cosigners of two lives sign together',
+    'after a reset, cosigners of two reset numbers sign together',
     [
       { file: REPORTS, from: 'if (this.#isShared(member, chainId))', to: 'if (true)' },
       {
         file: STATE,
-        from: 'if (message !== undefined && this.#isOfLife(message, intent))',
+        from: 'if (message !== undefined && this.#isOfResetNumber(message, intent))',
         to: 'if (message !== undefined)',
       },
     ],
     RESETS,
   ),
   bug(
-    'after a reset, signatures of the old life still count',
-    [{ file: STATE, from: 'if (!this.#isOfLife(message, result)) return;', to: '' }],
+    'after a reset, signatures of the old reset number still count',
+    [{ file: STATE, from: 'if (!this.#isOfResetNumber(message, result)) return;', to: '' }],
     RESETS,
   ),
   bug(
-    'after a reset, the next epoch begins with the marks of the first life',
+    'after a reset, the next epoch begins with the marks of reset number 0',
     [
       {
-        file: `${EPOCHS}/proofs/carried-lives.ts`,
-        from: 'if (life === 0) return { ...closing',
-        to: 'if (life >= 0) return { ...closing',
+        file: `${EPOCHS}/proofs/carried-resets.ts`,
+        from: 'if (resetNumber === 0) return { ...closing',
+        to: 'if (resetNumber >= 0) return { ...closing',
       },
     ],
     { ...RESETS, changes: 1 },

@@ -13,7 +13,7 @@ export const SIGHT_BUGS = [
   ),
   bug(
     'a pause is not written',
-    [{ file: `${SIGHT}/../storage/chain-record.ts`, from: 'foreign && sentPrecommit(foreign)', to: 'undefined' }],
+    [{ file: `${SIGHT}/../storage/chain-record.ts`, from: 'provenVote && sentPrecommit(provenVote)', to: 'undefined' }],
     ENDPOINTS,
   ),
   bug(

@@ -1,8 +1,10 @@
 /** What the runner of cluster.yaml needs from the outside. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { HomeContext } from '@quorumsign/home';
+import { type CommandContext, type GlobalOptions, withoutControls } from '../context.js';
 import type { CosignerEntry, Wanted } from './file/schema.js';
-import type { Machine } from './machines/machine.js';
+import { connect, type Machine } from './machines/machine.js';
 
 export interface ClusterContext extends HomeContext {
   /** When the operator gave the command, ms since 1970. */
@@ -15,4 +17,17 @@ export interface ClusterContext extends HomeContext {
   sleep(ms: number): Promise<void>;
   /** Progress. The text may come from a machine, so the caller removes its escape codes. */
   tell(text: string): void;
+}
+
+export function clusterContext(
+  context: CommandContext,
+  { offlinePassphraseFile }: Pick<GlobalOptions, 'offlinePassphraseFile'> = {},
+): ClusterContext {
+  return {
+    ...context,
+    offlinePassphraseFile,
+    connect,
+    sleep,
+    tell: (text) => context.stderr.write(`${withoutControls(text)}\n`),
+  };
 }

@@ -2,15 +2,14 @@
 
 import { X509Certificate } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { messageOf, refused } from '@quorumsign/base';
+import { messageOf, Problem, refused } from '@quorumsign/base';
 import { type HomeReport, reportSchema } from '@quorumsign/daemon/apply';
 import { configSchema, decodeChange, parseChangeFile, parseWritten } from '@quorumsign/home';
 import { z } from 'zod';
 import type { ClusterContext } from './context.js';
-import { isOlder, OLDEST_RELEASE } from './file/releases.js';
-import { passphraseCommandFor, releaseOf, serviceOf, type Wanted } from './file/schema.js';
-import { Host, MachineError } from './machines/host.js';
-import { NO_ANSWER } from './machines/machine.js';
+import { isOlder, OLDEST_RELEASE, passphraseCommandFor, releaseOf, serviceOf, type Wanted } from './file/schema.js';
+import { failureOf } from './machines/failure.js';
+import { Host } from './machines/host.js';
 import type { Observed, Seen } from './plan/types.js';
 
 const word = z.string().regex(/^[\w-]{1,32}$/);
@@ -87,7 +86,7 @@ export async function observe(hosts: readonly Host[], wanted: Wanted, options: L
   const answers = await Promise.allSettled(
     hosts.map(async (host) => {
       const seen = await look(host, wanted, options, late.signal).catch((error: unknown) => {
-        throw late.signal.aborted ? new MachineError(host.name, { code: NO_ANSWER, stdout: '', stderr: LATE }) : error;
+        throw late.signal.aborted ? new Problem('MACHINE_AWAY', LATE, { place: host.name }) : error;
       });
       if (seen.status?.ready) ready++;
       if (seen.epoch !== undefined) homes++;
@@ -104,10 +103,7 @@ export async function observe(hosts: readonly Host[], wanted: Wanted, options: L
       observed.seen.push(answer.value);
       continue;
     }
-    const { isAway, reason } =
-      answer.reason instanceof MachineError
-        ? answer.reason
-        : new MachineError(name, { code: 1, stdout: '', stderr: messageOf(answer.reason) });
+    const { isAway, reason } = failureOf(answer.reason);
     (isAway ? observed.away : observed.unreadable).push({ name, reason });
   }
   return observed;
@@ -140,10 +136,10 @@ async function look(
  * unreadable: `cluster apply` takes no step, and `pause` goes on with the other machines.
  *
  * @param run - its lease is renewed
- * @throws MachineError
+ * @throws Problem `machine`
  */
 export async function readReport(host: Host, run?: string, signal?: AbortSignal): Promise<HomeReport> {
-  const tooOld = new MachineError(host.name, { code: 1, stdout: '', stderr: TOO_OLD });
+  const tooOld = new Problem('MACHINE_FAILED', TOO_OLD, { place: host.name });
   const report = await host.part(reportSchema, { do: 'report', run }, signal).catch((error: unknown) => {
     throw messageOf(error).includes(NO_CHANNEL) ? tooOld : error;
   });
@@ -157,7 +153,7 @@ function readSettings(config: string): Pick<Seen, 'settings' | 'settingsProblem'
   try {
     return { settings: parseWritten(configSchema, config, 'quorumsign.yaml') };
   } catch (error) {
-    return { settingsProblem: new MachineError('', { code: 1, stdout: '', stderr: messageOf(error) }).reason };
+    return { settingsProblem: failureOf(error).reason };
   }
 }
 

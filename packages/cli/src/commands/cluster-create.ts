@@ -1,6 +1,6 @@
 /**
- * `cluster create`: makes the authority, the certificates, the shares and a home for each cosigner
- * in one step.
+ * `cluster create`: the first step of `cluster apply`, for machines that the operator reaches by hand or
+ * through Helm. The cluster comes from flags, and its homes go into a directory.
  */
 
 import { join, resolve } from 'node:path';
@@ -9,137 +9,207 @@ import { noKeyYet } from '@quorumsign/daemon/status';
 import {
   assertNothingThere,
   assertPlaceForHomes,
-  type ClusterPlan,
   checkObjectName,
-  createCluster,
+  dealKey,
+  isPlainEndpoint,
+  type NewChain,
   publicKeyForms,
   readNodeTlsFiles,
+  readShards,
   safetyMarginWarning,
+  shardFilesByChain,
+  writeCluster,
 } from '@quorumsign/home';
-import type { MarkRecord, Step } from '@quorumsign/sign-state';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import type { CreateFlags } from '../create/create-options.js';
-import { floorText } from '../create/floor.js';
-import { type PlannedChain, planChain, planListedChains } from '../create/plan-chains.js';
-import { planCluster } from '../create/plan-cluster.js';
-import { assertFitsHelm } from '../create/plan-rpc.js';
-import { readmeText } from '../create/readme-text.js';
+import type { CommandAnswer } from '../answer.js';
+import type { ClusterFile } from '../cluster-file/file/schema.js';
+import { firstEpoch, firstSettings } from '../cluster-file/plan/settings.js';
+import type { CommandContext, GlobalOptions } from '../context.js';
+import { blameEntry, forEachListed, readChainList } from '../create/chain-list.js';
+import { clusterOfFlags, need, nodeTlsOf } from '../create/cluster-of-flags.js';
+import { type CreateFlags, type ListedChain, parseRpc } from '../create/create-options.js';
+import { floorText, grantedFloor } from '../create/floor.js';
+import { type KeySource, readmeText } from '../create/readme-text.js';
 import { locksForNewHomes } from '../create/share-locks.js';
 
-/** @throws Problem, KeystoreError, PkiError, StoreError */
+/** @throws Problem, Problem `key`, `certificate`, `store` */
 export async function clusterCreate(
   flags: CreateFlags,
-  options: GlobalOptions,
+  _options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
   // The mistakes that need no key come first. A key may come through a pipe, and only once.
-  const planned = flags.chains === undefined ? planCluster(flags) : undefined;
-  const out = resolve(flags.helm ?? flags.out);
+  const source = keySourceOf(flags);
+  const [out, isHelm, isList] = [resolve(flags.helm ?? flags.out), flags.helm !== undefined, flags.chains.length > 0];
   await assertNothingThere(out);
-  const nodeTls = planned?.nodeTls && (await readNodeTlsFiles(planned.nodeTls, context.now()));
-  const chains =
-    flags.chains === undefined
-      ? [await planChain(flags, context)]
-      : await planListedChains(flags.chains, flags, context);
-  const [first, ...more] = chains.map(describe);
-  if (first === undefined) throw new Error('expected a chain');
-  const { plan, kind } = first;
-  const helm = flags.helm !== undefined;
-  const names = plan.cosigners.map(({ name }) => name);
-  if (helm) for (const name of names) checkObjectName(name);
-  else await assertPlaceForHomes(out, { hasNewKey: kind === 'new' });
-  if (helm) assertFitsHelm(chains.flatMap((chain) => chain.plan.rpc ?? []));
-  if (kind === 'shards' && flags.homeKey?.length)
-    throw usageError('Leave out --home-key: with --shards, each machine chooses its passphrase at keys import');
-  const warnings = [
-    ...(nodeTls?.warnings ?? []),
-    ...chains.map(({ floor }) => floor.warning),
-    safetyMarginWarning(plan.threshold, plan.cosigners.length),
-  ];
-  const { passphrase, homeKeys } = kind === 'shards' ? {} : await locksForNewHomes(flags, names, context);
-  for (const warning of warnings) if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
-  const sharesEncrypted = (homeKeys ?? passphrase) !== undefined;
-  const readme = readmeText({ ...first, more, source: kind, sharesEncrypted, helm });
-  await createCluster(context, { ...first, more, out, passphrase, homeKeys, nodeTls, readme, helm });
-  const shards =
-    kind === 'shards' ? { shards: plan.cosigners.map(({ id, name }) => ({ shard: id, cosigner: name })) } : {};
-  const keyLines = flags.chains === undefined ? linesOfOne(first) : [first, ...more].map(lineOfMany);
-  printAnswer(context, options, {
-    json: {
-      out,
-      cluster: plan.cluster,
-      threshold: plan.threshold,
-      ...(flags.chains === undefined ? chainJson(first) : { chains: [first, ...more].map(chainJson) }),
-      ...shards,
-    },
-    text: [
-      `${plan.threshold}-of-${plan.cosigners.length} cluster ${plan.cluster} written to ${out}`,
-      ...keyLines,
-      ...(kind === 'shards'
-        ? [
-            shardsText(
-              plan,
-              [first, ...more].every((chain) => chain.plan.standBy),
-            ),
-          ]
-        : []),
-      `read ${join(out, 'README.txt')} for what to copy where`,
-    ].join('\n'),
+  const given = await givenChains(flags, context);
+  const file = clusterOfFlags(flags, given, (chainId) => isList && blameEntry(chainId, context));
+  const names = file.cosigners.map(({ name }) => name);
+  const tls = nodeTlsOf(flags);
+  const nodeTls = tls && (await readNodeTlsFiles(tls, context.now()));
+  if (isHelm) assertFitsHelm(names, given);
+  else await assertPlaceForHomes(out, { hasNewKey: source === 'new' });
+
+  const find = (chain: GivenChain): Promise<NewChain> => findKey(source, file, chain, context);
+  const chains = isList ? await forEachListed(given, context, find) : await Promise.all(given.map(find));
+  const locks = source === 'shards' ? undefined : await locksForNewHomes(flags, names, context);
+  const margin = safetyMarginWarning(file.threshold, names.length);
+  for (const warning of [...(nodeTls?.warnings ?? []), margin]) warn(context, warning);
+
+  // A URL of --rpc may hold a token, which cluster.yaml refuses. So the endpoints are each machine's own.
+  const own = given.map(({ chainId, rpc }, at) => ({
+    chainId,
+    rpc: rpc.length > 0 ? [...rpc] : undefined,
+    standBy: chains[at]?.standBy || undefined,
+  }));
+  const homes = file.cosigners.map((entry) => firstSettings(file, entry, [], own));
+  const shown = chains.map((chain) => ({ ...chain, ...keyForms(chain) }));
+  const isEncrypted = (locks?.homeKeys ?? locks?.passphrase) !== undefined;
+  const readme = readmeText({ file, homes, chains: shown, source, isEncrypted, isHelm });
+  const { cluster } = file;
+  await writeCluster(context, { cluster, homes, chains, ...locks, files: nodeTls?.files, readme, out, isHelm });
+  return answerOf({ file, chains: shown, source, out, isList });
+}
+
+/** @throws Problem `USAGE` for flags that contradict it */
+function keySourceOf({ shards, noKey, key, chains, state, floor, neverSigned, helm, homeKey }: CreateFlags): KeySource {
+  if (shards.length > 0) {
+    // The floor and the passphrase come with each share.
+    const others = {
+      '--key': key,
+      '--no-key': noKey,
+      '--state': state,
+      '--floor': floor,
+      '--never-signed': neverSigned,
+    };
+    const [other] = Object.entries(others).find(([, value]) => value !== undefined && value !== false) ?? [];
+    if (other !== undefined)
+      throw usageError(`--shards takes no ${other}; keys import takes the floor out of the state of Horcrux`);
+    if (helm !== undefined)
+      throw usageError(
+        '--shards needs --out, not --helm; import the shares into homes, and move these to Kubernetes when the cluster signs (quorumsign members change)',
+      );
+    if (homeKey?.length)
+      throw usageError('Leave out --home-key: with --shards, each machine chooses its passphrase at keys import');
+    return 'shards';
+  }
+  if (!noKey) return key === undefined && chains.length === 0 ? 'new' : 'split';
+  if (helm !== undefined)
+    throw usageError(
+      '--no-key does not work with --helm; a chain with "key: generate" can be added when the cosigners run',
+    );
+  if (floor !== undefined || state !== undefined)
+    throw usageError('--no-key takes no --floor and no --state; a key that is not made yet has signed nothing');
+  return 'none';
+}
+
+interface GivenChain extends ListedChain {
+  /** The files with the public parts of its shards. */
+  readonly shards: readonly string[];
+}
+
+/** One from the flags, or many from `--chains`. */
+async function givenChains(flags: CreateFlags, context: CommandContext): Promise<GivenChain[]> {
+  if (flags.chains.length === 0)
+    return [{ ...flags, chainId: need(flags.chainId, '--chain-id ID'), rpc: parseRpc(flags.rpc ?? []) }];
+  if (flags.cluster === undefined) throw usageError('--chains needs --cluster NAME, which can never be changed');
+  const listed = await readChainList(flags.chains, flags, context);
+  const shards = await shardFilesByChain(flags.shards);
+  const forgotten = [...shards.keys()].filter((chainId) => !listed.some((chain) => chain.chainId === chainId));
+  if (forgotten.length > 0)
+    throw usageError(
+      `--shards has ${forgotten.join(', ')}, and --chains has not. List each chain there, or delete the files of one that is over`,
+    );
+  return await forEachListed(listed, context, async (chain) => {
+    // A new key in place of a forgotten one would be found out only when the old signer is gone.
+    if (flags.shards.length === 0 && chain.key === undefined)
+      throw usageError('The entry has no key, and there are no --shards');
+    if (flags.shards.length > 0 && !shards.has(chain.chainId))
+      throw usageError(`--shards has no file of ${chain.chainId}. Add a chain with a whole key later: keys split`);
+    // An entry can contradict --shards as a flag can.
+    keySourceOf({ ...flags, ...chain });
+    return { ...chain, rpc: parseRpc(chain.rpc), shards: shards.get(chain.chainId) ?? [] };
   });
 }
 
-interface NewChain extends Omit<PlannedChain, 'floor'> {
-  readonly floor: MarkRecord | undefined;
-  readonly neverSigned: boolean;
-  /** Undefined, like the key in base64, if there is no key yet. */
-  readonly address: string | undefined;
-  readonly publicKey: string | undefined;
+function assertFitsHelm(names: readonly string[], chains: readonly GivenChain[]): void {
+  for (const name of names) checkObjectName(name);
+  // values.yaml is kept in Git, and many can read a ConfigMap.
+  if (chains.every(({ rpc }) => rpc.every((url) => isPlainEndpoint({ url })))) return;
+  throw usageError(
+    'A URL of --rpc has more than a host and a port, and a token in it would go into values.yaml. Give a plain URL here. Then add the other one to values.yaml, with any secret in headersFile or passwordFile: docs/reference/configuration.md',
+  );
 }
 
-function describe({ floor, ...chain }: PlannedChain): NewChain {
-  const key = chain.dealt?.group.groupKey;
-  // Horcrux's state is read later.
-  const neverSigned = floor.mark === undefined && chain.kind !== 'shards' && !floor.standBy;
-  const forms = key && publicKeyForms(key);
-  return { ...chain, floor: floor.mark, neverSigned, address: forms?.address, publicKey: forms?.publicKey };
+/** @throws Problem `USAGE`, `FLOOR_MISSING`, `key` */
+async function findKey(
+  source: KeySource,
+  file: ClusterFile,
+  chain: GivenChain,
+  context: CommandContext,
+): Promise<NewChain> {
+  const { chainId } = chain;
+  const { threshold, members, number: epoch } = firstEpoch(file);
+  const identifiers = members.map(({ identifier }) => identifier);
+  if (source === 'none') return { chainId, floor: undefined, standBy: false, neverSigned: true };
+  if (source === 'shards') {
+    const shards = await readShards(chain.shards, { chainId, threshold, identifiers });
+    // The state of Horcrux is read later.
+    return { chainId, shards, floor: undefined, standBy: chain.rpc.length > 0, neverSigned: false };
+  }
+  const dealt = await dealKey(context, { keyFile: chain.key, threshold, identifiers, epoch });
+  const { mark: floor, standBy = false, warning } = await grantedFloor(chain, chainId, dealt, context);
+  warn(context, warning);
+  return { chainId, dealt, floor, standBy, neverSigned: floor === undefined && !standBy };
 }
 
-interface ChainJson {
-  readonly chainId: string;
-  readonly address: string | null;
-  readonly publicKey: string | null;
-  readonly floor: ReturnType<typeof floorJson>;
-  readonly standBy?: boolean;
+function warn({ stderr }: CommandContext, warning: string | undefined): void {
+  if (warning !== undefined) stderr.write(`warning: ${warning}\n`);
 }
 
-function chainJson({ plan, address, publicKey, floor }: NewChain): ChainJson {
+/** Both are null if there is no key yet. */
+function keyForms({ dealt, shards = dealt?.group }: NewChain): { address: string | null; publicKey: string | null } {
+  const { address = null, publicKey = null } = shards ? publicKeyForms(shards.groupKey) : {};
+  return { address, publicKey };
+}
+
+interface Created {
+  readonly file: ClusterFile;
+  readonly chains: readonly (NewChain & ReturnType<typeof keyForms>)[];
+  readonly source: KeySource;
+  readonly out: string;
+  readonly isList: boolean;
+}
+
+function answerOf({ file, chains, source, out, isList }: Created): { json: object; text: string } {
+  const { cluster, threshold, cosigners } = file;
+  const isHorcrux = source === 'shards';
+  const fields = chains.map(({ chainId, address, publicKey, floor, standBy }) => ({
+    chainId,
+    address,
+    publicKey,
+    // Heights are decimal strings, as in CometBFT's files.
+    floor: floor ? { height: floor.height.toString(), round: floor.round, step: floor.step } : null,
+    ...(standBy && { standBy }),
+  }));
+  const lines = chains.map(({ chainId, address, publicKey, floor, standBy }) => {
+    if (isList) return `${address}  ${chainId}${isHorcrux ? '' : `, floor ${floorText(floor, standBy)}`}`;
+    const key = address === null ? noKeyYet(chainId) : `address    ${address}\npublic key ${publicKey}`;
+    return isHorcrux ? key : `${key}\nfloor      ${floorText(floor, standBy)}`;
+  });
+  const shards = cosigners.map(({ name }, at) => ({ shard: at + 1, cosigner: name }));
+  if (isHorcrux) {
+    const pairs = shards.map(({ shard, cosigner }) => `shard ${shard} → ${cosigner}`).join(', ');
+    const when = chains.every(({ standBy }) => standBy)
+      ? '. Horcrux may go on'
+      : ', when Horcrux is stopped everywhere';
+    lines.push(`shares     none yet: ${pairs}; quorumsign keys import on each machine${when}`);
+  }
   return {
-    chainId: plan.chainId,
-    address: address ?? null,
-    publicKey: publicKey ?? null,
-    floor: floorJson(floor),
-    ...(plan.standBy ? { standBy: true } : {}),
+    json: { out, cluster, threshold, ...(isList ? { chains: fields } : fields[0]), ...(isHorcrux && { shards }) },
+    text: [
+      `${threshold}-of-${cosigners.length} cluster ${cluster} written to ${out}`,
+      ...lines,
+      `read ${join(out, 'README.txt')} for what to copy where`,
+    ].join('\n'),
   };
-}
-
-function linesOfOne({ plan, kind, address, publicKey, floor }: NewChain): string[] {
-  return [
-    address === undefined ? noKeyYet(plan.chainId) : `address    ${address}\npublic key ${publicKey}`,
-    ...(kind === 'shards' ? [] : [`floor      ${floorText(floor, plan.standBy)}`]),
-  ];
-}
-
-function lineOfMany({ plan, kind, address, floor }: NewChain): string {
-  return `${address}  ${plan.chainId}${kind === 'shards' ? '' : `, floor ${floorText(floor, plan.standBy)}`}`;
-}
-
-/** Which machine of Horcrux gets which home. */
-function shardsText({ cosigners }: ClusterPlan, standBy: boolean): string {
-  const pairs = cosigners.map(({ id, name }) => `shard ${id} → ${name}`).join(', ');
-  return `shares     none yet: ${pairs}; quorumsign keys import on each machine${standBy ? '. Horcrux may go on' : ', when Horcrux is stopped everywhere'}`;
-}
-
-/** Heights are decimal strings, as in CometBFT's files. null: no floor. */
-function floorJson(mark: MarkRecord | undefined): { height: string; round: number; step: Step } | null {
-  return mark === undefined ? null : { height: mark.height.toString(), round: mark.round, step: mark.step };
 }

@@ -3,11 +3,26 @@
  * commands themselves.
  */
 
+import { EXIT_OK, type ExitCode } from '@quorumsign/base';
 import type { Command, Option } from 'commander';
+import type { CommandContext } from '../context.js';
+import { build } from '../program.js';
 
-export const SHELLS = ['bash', 'zsh'] as const;
+export function completion(
+  { shell }: { readonly shell: string },
+  _options: unknown,
+  context: CommandContext,
+): ExitCode {
+  context.stdout.write(
+    completionScript(
+      build(context, () => {}),
+      shell,
+    ),
+  );
+  return EXIT_OK;
+}
 
-export function completionScript(program: Command, shell: (typeof SHELLS)[number]): string {
+function completionScript(program: Command, shell: string): string {
   const all = wordsOf(program, '', []);
   // Any other word is a flag or an argument.
   const commands = all.map(([path]) => `'${path}'`);

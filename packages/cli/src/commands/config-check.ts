@@ -1,6 +1,5 @@
 /** `config check`: reads a home without starting or changing anything. */
 
-import { Problem } from '@quorumsign/base';
 import { checkHome, homeFacts } from '@quorumsign/daemon';
 import {
   assertNotRetired,
@@ -9,17 +8,23 @@ import {
   loadConfig,
   messagesOf,
 } from '@quorumsign/home';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
+import type { CommandAnswer } from '../answer.js';
+import type { CommandContext, GlobalOptions } from '../context.js';
+import { checkFailed } from '../errors.js';
 
 /**
  * Checks everything that needs neither the passphrase nor a start. If a start would fail because of
  * a problem, the problem is an error. If a start would only warn of it, it is a warning. An
  * encrypted share is not opened. Only its presence, mode and form are checked.
  *
- * @throws Problem `CHECK_FAILED`; `RETIRED`; `FILE`, `CONFIG` if there is no configuration to
+ * @throws Problem `RETIRED`; `FILE`, `CONFIG` if there is no configuration to
  *   check against
  */
-export async function configCheck(options: GlobalOptions, context: CommandContext): Promise<void> {
+export async function configCheck(
+  _input: object,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   const config = await loadConfig(options.home);
   // Whatever else is wrong does not matter any more.
   await assertNotRetired(options.home);
@@ -57,8 +62,11 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
     ...describeBackup(backup),
     verdictOf(options.home, errorCount, warnings.length, startsWithout),
   ].join('\n');
-  printAnswer(context, options, { json: { ok: errorCount === 0, findings, backup, further, goingBack }, text });
-  if (errorCount > 0) throw new Problem({ code: 'CHECK_FAILED', errors: errorCount });
+  return {
+    json: { ok: errorCount === 0, findings, backup, further, goingBack },
+    text,
+    problem: checkFailed(errorCount),
+  };
 }
 
 function verdictOf(home: string, errors: number, warnings: number, without: readonly string[]): string {

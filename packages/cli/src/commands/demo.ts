@@ -6,33 +6,29 @@
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { usageError } from '@quorumsign/base';
+import { EXIT_FAILED, EXIT_OK, type ExitCode, isProblem, Problem, usageError } from '@quorumsign/base';
 import { fileProblem, parseDurationMs, platformProblem } from '@quorumsign/home';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
+import type { CommandAnswer } from '../answer.js';
+import type { Input } from '../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../context.js';
 import { Checker } from '../demo/checker.js';
 import { LocalCluster } from '../demo/local-cluster.js';
-import { NothingMoves } from '../demo/patience.js';
-import { type Played, play, type Stage } from '../demo/play.js';
-import { summaryOf } from '../demo/summary.js';
+import { createView, type Played, play, type Stage, summaryOf } from '../demo/play.js';
 import { Validator } from '../demo/validator.js';
-import { createView } from '../demo/view.js';
-import { EXIT_FAILED, EXIT_OK, type ExitCode } from '../exit-code.js';
 
 const LAUNCHER = fileURLToPath(new URL('../../bin/quorumsign.js', import.meta.url));
 const CHAIN_ID = 'demo-1';
 const BLOCK_MS_MAX = 60_000;
 
-export interface DemoFlags {
-  readonly plain: boolean;
-  /** Such as `1s`. */
-  readonly blockTime: string;
-}
-
 /**
- * @returns 0 only if no vote was missed and nothing was signed twice
- * @throws Problem `USAGE`; StoreError `STORE_PLATFORM`; Error if the cluster does not come up
+ * @returns exit code 0 only if no vote was missed and nothing was signed twice
+ * @throws Problem `USAGE`, `STORE_PLATFORM`, `WAIT_FAILED`
  */
-export async function demo(flags: DemoFlags, options: GlobalOptions, context: CommandContext): Promise<ExitCode> {
+export async function demo(
+  flags: Input<'demo'>,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer | ExitCode> {
   const blockMs = parseDurationMs(flags.blockTime);
   if (blockMs === undefined || blockMs > BLOCK_MS_MAX)
     throw usageError(
@@ -63,11 +59,10 @@ export async function demo(flags: DemoFlags, options: GlobalOptions, context: Co
       return EXIT_FAILED;
     }
     const summary = summaryOf(validator, checker, played);
-    printAnswer(context, options, summary);
-    return summary.json.ok ? EXIT_OK : EXIT_FAILED;
+    return { ...summary, exitCode: summary.json.ok ? EXIT_OK : EXIT_FAILED };
   } catch (error) {
     // The logs are removed below, so the message has their ends.
-    throw error instanceof NothingMoves ? new Error(`${error.message}\n${error.cause}`, { cause: error }) : error;
+    throw isProblem(error, 'WAIT_FAILED') ? new Problem(error.code, `${error.text}\n${error.cause}`) : error;
   } finally {
     stopping.abort();
     await validator.stop();

@@ -3,13 +3,14 @@
  * before the first start too.
  */
 
-import { messageOf, Problem } from '@quorumsign/base';
+import { isProblem, messageOf } from '@quorumsign/base';
 import { CHECKS, type Cluster, checkHome, homeFacts } from '@quorumsign/daemon';
 import { type Finding, findingText, hiderAmong, sentences, viewCluster } from '@quorumsign/daemon/status';
 import { loadUsableConfig } from '@quorumsign/home';
-import { ConsoleError } from '@quorumsign/net/http';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { readCluster } from './admin.js';
+import type { CommandAnswer } from '../answer.js';
+import type { CommandContext, GlobalOptions } from '../context.js';
+import { checkFailed } from '../errors.js';
+import { readCluster } from './status.js';
 
 export const GRADES = { fine: 'ok', slow: 'WARNING', bad: 'ERROR' } as const;
 
@@ -21,12 +22,12 @@ interface Row {
   readonly code?: string;
 }
 
-/** @throws Problem `CHECK_FAILED` if something is bad; `FILE`, `CONFIG` if there is nothing to check */
-export async function doctor(options: GlobalOptions, context: CommandContext): Promise<void> {
+/** Fails if something is bad. @throws Problem `FILE`, `CONFIG` if there is nothing to check */
+export async function doctor(_input: object, options: GlobalOptions, context: CommandContext): Promise<CommandAnswer> {
   const cluster = await readCluster(options).catch((error: unknown) => {
     // A cosigner that refuses is a finding. A directory that is no home is not.
-    if (error instanceof Problem && error.detail.code !== 'REFUSED') throw error;
-    if (error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE') return undefined;
+    if (isProblem(error, 'command') && error.code !== 'REFUSED') throw error;
+    if (isProblem(error, 'ADMIN_UNREACHABLE')) return undefined;
     return `how the cosigner is doing is not known: ${messageOf(error)}`;
   });
   const ofHome = await homeRows(options.home, cluster, context);
@@ -37,8 +38,7 @@ export async function doctor(options: GlobalOptions, context: CommandContext): P
     ({ grade, what, text, code }) =>
       `${GRADES[grade].padEnd(7)}  ${what.padEnd(width)}  ${text.replace(/\s*\n\s*/g, ' ')}${code ? ` [${code}]` : ''}`,
   );
-  printAnswer(context, options, { json: { ok: bad === 0, findings }, text: lines.join('\n') });
-  if (bad > 0) throw new Problem({ code: 'CHECK_FAILED', errors: bad });
+  return { json: { ok: bad === 0, findings }, text: lines.join('\n'), problem: checkFailed(bad) };
 }
 
 /** The status, or why a cosigner that runs gave none. Undefined: none runs. */
@@ -48,7 +48,7 @@ async function homeRows(home: string, cluster: Asked, context: CommandContext): 
   const isRunning = cluster !== undefined;
   const loaded = await loadUsableConfig(home).catch((error: unknown) => {
     // A cosigner goes on with the configuration that it has, and so do its checks.
-    if (isRunning && error instanceof Problem) return error.message;
+    if (isRunning && isProblem(error, 'command')) return error.message;
     throw error;
   });
   if (typeof loaded === 'string') return [{ grade: 'bad', what: 'quorumsign.yaml', text: loaded, code: 'config' }];
@@ -64,7 +64,7 @@ function runningRows(cluster: Asked, ofHome: readonly Row[]): Row[] {
   if (cluster === undefined) return [];
   if (typeof cluster === 'string') return [{ grade: 'bad', what: 'cluster', text: cluster, code: 'check-failed' }];
   const { others, ...own } = cluster;
-  const { verdict, judged, cosigners, chains } = viewCluster(own, others);
+  const { headline, judged, cosigners, chains } = viewCluster(own, others);
   const { findings } = judged;
   const hiderOf = hiderAmong(findings);
   const rows = findings.map((finding): Row => {
@@ -80,9 +80,9 @@ function runningRows(cluster: Asked, ofHome: readonly Row[]): Row[] {
     return { ...row, text, grade: row.grade === 'bad' ? rowOf(hider).grade : row.grade };
   });
   const fine = [...cosigners, ...chains.flatMap(({ nodes }) => nodes)].filter(({ isFine }) => isFine);
-  const grade = judged.worst ? rowOf(judged.worst).grade : verdict.isFine ? 'fine' : 'slow';
+  const grade = judged.worst ? rowOf(judged.worst).grade : headline.isFine ? 'fine' : 'slow';
   return [
-    { grade, what: 'cluster', text: verdict.words },
+    { grade, what: 'cluster', text: headline.words },
     ...rows.filter(
       ({ code, what }) => code === undefined || !ofHome.some((each) => each.code === code && each.what === what),
     ),

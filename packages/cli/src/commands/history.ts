@@ -1,22 +1,23 @@
 /** `history`, `explain` and `audit verify`: what the cosigners have seen. */
 
-import { Problem, usageError } from '@quorumsign/base';
+import { EXIT_OK, type ExitCode, usageError } from '@quorumsign/base';
 import {
   blockReportSchema,
   explanationOf,
-  type Height,
-  type HeightReports,
   heightReportSchema,
   heightSchema,
   reportsOfStopped,
   wordsOf,
 } from '@quorumsign/daemon';
-import { homePaths, parseDurationMs } from '@quorumsign/home';
+import { homePaths } from '@quorumsign/home';
 import { readHistory, verifyHistory } from '@quorumsign/home/history';
-import { ConsoleError } from '@quorumsign/net/http';
 import { z } from 'zod';
-import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
-import { ask } from './admin.js';
+import type { CommandAnswer } from '../answer.js';
+import type { Input } from '../command-table/table.js';
+import { type CommandContext, type GlobalOptions, withoutControls } from '../context.js';
+import { checkFailed } from '../errors.js';
+import { ask, ifStopped } from './ask-cosigner.js';
+import { durationMs } from './flag-values.js';
 import { repeatUntilStopped } from './repeat.js';
 import { loadCommandConfig } from './usable-config.js';
 
@@ -30,13 +31,11 @@ const answerSchema = z.object({ told: z.array(heightReportSchema), block: blockR
  * stopped.
  */
 export async function history(
-  flags: { readonly since: string; readonly follow: boolean },
+  flags: Input<'history'>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
-  const sinceMs = parseDurationMs(flags.since);
-  if (sinceMs === undefined)
-    throw usageError(`--since: expected a duration such as 1h, found ${JSON.stringify(flags.since)}`);
+): Promise<ExitCode> {
+  const sinceMs = durationMs('--since', flags.since);
   await loadCommandConfig(options.home, context);
   const { history: directory } = homePaths(options.home);
   let since = new Date(context.now().getTime() - sinceMs);
@@ -59,15 +58,15 @@ export async function history(
   };
   await print();
   if (flags.follow) await repeatUntilStopped(context, FOLLOW_MS, print);
+  return EXIT_OK;
 }
 
 /** `explain`: the story of a height, from all cosigners that answer. */
 export async function explain(
-  height: string,
-  flags: { readonly chain: string | undefined },
+  flags: Input<'explain'>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
   const { config, bad } = await loadCommandConfig(options.home, context);
   const { chains, cosigner } = config;
   const ids = [...chains, ...bad.all].map(({ chainId }) => chainId);
@@ -76,38 +75,29 @@ export async function explain(
     throw usageError(
       `--chain: ${chain === undefined ? 'name a chain' : `there is no chain ${chain}`}; this home has ${ids.join(', ')}`,
     );
-  const question = heightSchema.safeParse({ chain, height }).data;
-  if (question === undefined) throw usageError(`expected a height, found ${JSON.stringify(height)}`);
+  const question = heightSchema.safeParse({ chain, height: flags.height }).data;
+  if (question === undefined) throw usageError(`expected a height, found ${JSON.stringify(flags.height)}`);
   const hasRpc = chains.some(({ chainId, rpc = [] }) => chainId === chain && rpc.length > 0);
-  const answer = await askAll(question, { cosigner, hasRpc }, options);
+  const asked = ask(options, '/history', answerSchema, { body: question, timeoutMs: EXPLAIN_MS_MAX });
+  // If this cosigner does not run, only its own history is read.
+  const answer =
+    (await asked.catch(ifStopped)) ?? (await reportsOfStopped({ home: options.home, cosigner, hasRpc, question }));
   const { facts, text } = explanationOf(question, answer, context.now());
-  printAnswer(context, options, { json: facts, text });
+  return { json: facts, text };
 }
 
-/** `audit verify`. @throws Problem `CHECK_FAILED` */
-export async function auditVerify(options: GlobalOptions, context: CommandContext): Promise<void> {
+export async function auditVerify(
+  _input: object,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   await loadCommandConfig(options.home, context);
   const { entries, since, problems } = await verifyHistory(homePaths(options.home).history);
   const sound =
     since === undefined ? 'the history is empty' : `${entries} entries since ${since}, and none was changed or removed`;
-  printAnswer(context, options, {
+  return {
     json: { ok: problems.length === 0, entries, since: since ?? null, problems },
     text: problems.length === 0 ? sound : problems.join('\n'),
-  });
-  if (problems.length > 0) throw new Problem({ code: 'CHECK_FAILED', errors: problems.length });
-}
-
-/** If this cosigner does not run, only its own history is read. */
-async function askAll(
-  question: Height,
-  { cosigner, hasRpc }: { readonly cosigner: string; readonly hasRpc: boolean },
-  options: GlobalOptions,
-): Promise<HeightReports> {
-  try {
-    const body = await ask(options, { method: 'POST', path: '/history', body: question, timeoutMs: EXPLAIN_MS_MAX });
-    return answerSchema.parse(body);
-  } catch (error) {
-    if (!(error instanceof ConsoleError) || error.detail.code !== 'ADMIN_UNREACHABLE') throw error;
-    return await reportsOfStopped({ home: options.home, cosigner, hasRpc, question });
-  }
+    problem: checkFailed(problems.length),
+  };
 }

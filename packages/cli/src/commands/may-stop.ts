@@ -1,46 +1,27 @@
 /** `may-stop`: whether the others sign on without a cosigner. Only a yes exits with 0. */
 
-import { usageError } from '@quorumsign/base';
-import { mayStop, type StopVerdict } from '@quorumsign/daemon/status';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { EXIT_OK, EXIT_SAFETY, EXIT_USAGE, type ExitCode } from '../exit-code.js';
-import { readCluster } from './admin.js';
+import { EXIT_OK, EXIT_SAFETY, EXIT_USAGE } from '@quorumsign/base';
+import { type AskedStatus, mayStop } from '@quorumsign/daemon/status';
+import type { CommandAnswer } from '../answer.js';
+import type { GlobalOptions } from '../context.js';
+import { readCluster } from './status.js';
 
 export interface MayStopFlags {
-  readonly name?: string | undefined;
-  readonly json?: boolean;
-  readonly file?: string;
-  readonly only: readonly string[];
+  readonly name: string | undefined;
+  readonly json: boolean;
 }
 
-/** @throws Problem; ConsoleError `ADMIN_UNREACHABLE` */
-export async function askMayStop(
-  flags: MayStopFlags,
-  options: GlobalOptions,
-  context: CommandContext,
-): Promise<ExitCode> {
-  const json = await verdictOf(flags, options, context);
-  const text = json.may
-    ? [`${json.cosigner} may stop`, ...(json.warnings ?? [])].join('\n!! ')
-    : `Do not stop ${json.cosigner}: ${json.reason}`;
-  printAnswer(context, { output: flags.json ? 'json' : options.output }, { json, text });
-  if (json.may) return EXIT_OK;
-  return json.code === 'NO_MEMBER' ? EXIT_USAGE : EXIT_SAFETY;
+/** @throws Problem `ADMIN_UNREACHABLE`, … */
+export async function mayStopHere({ name, json }: MayStopFlags, options: GlobalOptions): Promise<CommandAnswer> {
+  const status = await readCluster(options);
+  return stopAnswer(name ?? status.cosigner, [status], json);
 }
 
-async function verdictOf(
-  { name, file, only }: MayStopFlags,
-  options: GlobalOptions,
-  context: CommandContext,
-): Promise<StopVerdict & { readonly cosigner: string }> {
-  if (file === undefined) {
-    if (only.length > 0) throw usageError('--only needs --file');
-    const status = await readCluster(options);
-    const cosigner = name ?? status.cosigner;
-    return { cosigner, ...mayStop(cosigner, [status]) };
-  }
-  if (name === undefined) throw usageError('with --file, name the cosigner: quorumsign may-stop NAME -f FILE');
-  // No running cosigner should have this code in its memory.
-  const { statuses } = await import('./cluster/file-commands.js');
-  return { cosigner: name, ...mayStop(name, await statuses({ file, only }, name, context)) };
+export function stopAnswer(cosigner: string, statuses: readonly AskedStatus[], isJson: boolean): CommandAnswer {
+  const verdict = { cosigner, ...mayStop(cosigner, statuses) };
+  const text = verdict.may
+    ? [`${cosigner} may stop`, ...(verdict.warnings ?? [])].join('\n!! ')
+    : `Do not stop ${cosigner}: ${verdict.reason}`;
+  const exitCode = verdict.may ? EXIT_OK : verdict.code === 'NO_MEMBER' ? EXIT_USAGE : EXIT_SAFETY;
+  return { json: verdict, text, isJson, exitCode };
 }

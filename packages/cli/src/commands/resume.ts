@@ -3,12 +3,14 @@
 import { usageError } from '@quorumsign/base';
 import type { Claim } from '@quorumsign/core';
 import { QUIET_WAIT_MS_MAX, resumedSchema } from '@quorumsign/daemon';
-import { readStateFloor } from '@quorumsign/home';
+import { parseHeight, readStateFloor } from '@quorumsign/home';
 import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';
 import { z } from 'zod';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { parseHeight } from '../create/floor.js';
-import { ask } from './admin.js';
+import type { CommandAnswer } from '../answer.js';
+import { riskOfResume } from '../command-table/signing.js';
+import type { Input } from '../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../context.js';
+import { ask } from './ask-cosigner.js';
 import { confirm } from './confirm.js';
 
 const WAITING = `Unless the cluster signs already, this waits for 2 to 20 blocks without a signature of this key.
@@ -16,30 +18,14 @@ If the chain has halted without you, press Ctrl-C, and give the old signer's --s
 If no other signer has run, give the state that pause has printed, with --stopped-cleanly.
 `;
 
-export function riskOfResume(chainId: string): string {
-  return `The cluster will sign for ${chainId}. If another signer with this key still runs, or starts again, the validator can double sign and be slashed.`;
-}
-
-export interface ResumeFlags {
-  readonly state?: string | undefined;
-  readonly stoppedCleanly?: boolean | undefined;
-  readonly floor?: string | undefined;
-  readonly neverSigned?: boolean | undefined;
-  readonly replaces?: string | undefined;
-  readonly acceptFloor?: string | undefined;
-  readonly address?: string | undefined;
-  readonly givenAt?: string | undefined;
-}
-
-/** @throws Problem `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE`; KeystoreError */
+/** @throws Problem `USAGE`, `REFUSED`, `ADMIN_UNREACHABLE`, `key` */
 export async function resume(
-  chainId: string,
-  flags: ResumeFlags,
+  flags: Input<'resume'>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
-  const { floor: given, proof } = await givenClaim(chainId, flags, context);
-  const { neverSigned, address } = flags;
+): Promise<CommandAnswer> {
+  const { floor: given, proof } = await givenClaim(flags, context);
+  const { chainId, address } = flags;
   const givenMs = timeOf(flags.givenAt, context.givenMs);
   const body = {
     chainId,
@@ -47,13 +33,12 @@ export async function resume(
     proof: proof && { signBytes: base64(proof.message.bytes), signature: base64(proof.signature) },
     replaces: heightOf(flags.replaces, '--replaces'),
     accepts: heightOf(flags.acceptFloor, '--accept-floor'),
-    neverSigned,
+    neverSigned: flags.neverSigned || undefined,
     address,
   };
-  await confirm(chainId, riskOfResume(chainId), options, context);
+  await confirm(chainId, riskOfResume(flags), options, context);
   if (waitsForBlocks(flags)) context.stderr.write(WAITING);
   const timeoutMs = QUIET_WAIT_MS_MAX + 30_000;
-  const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs, givenMs });
   const {
     floor,
     exact = `height ${floor}`,
@@ -62,7 +47,7 @@ export async function resume(
     missing = [],
     stillPaused = [],
     warnings = [],
-  } = resumedSchema.parse(answer);
+  } = await ask(options, '/resume', resumedSchema, { body, timeoutMs, givenMs });
   for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
   const away = missing.filter((name) => !stillPaused.includes(name));
   const signed = wasPaused
@@ -78,19 +63,18 @@ export async function resume(
       ? []
       : [`Not stored on ${away.join(' and ')} yet. A cosigner that is away follows when it is back`]),
   ];
-  printAnswer(context, options, {
+  return {
     json: { chainId, floor, wasPaused, stillPaused, missing, warnings, noVotes },
     text: lines.join('\n'),
-  });
+  };
 }
 
-function waitsForBlocks({ state, floor, neverSigned }: ResumeFlags): boolean {
+function waitsForBlocks({ state, floor, neverSigned }: Input<'resume'>): boolean {
   return state === undefined && floor === undefined && !neverSigned;
 }
 
 async function givenClaim(
-  chainId: string,
-  { state, floor, neverSigned, stoppedCleanly, replaces }: ResumeFlags,
+  { chainId, state, floor, neverSigned, stoppedCleanly, replaces }: Input<'resume'>,
   context: CommandContext,
 ): Promise<Pick<Claim, 'floor' | 'proof'>> {
   if (state !== undefined && floor !== undefined) throw usageError('give --state or --floor, not both');

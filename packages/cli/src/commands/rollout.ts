@@ -4,23 +4,20 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { usageError } from '@quorumsign/base';
-import { parseDurationMs } from '@quorumsign/home';
+import { EXIT_OK, type ExitCode } from '@quorumsign/base';
+import type { Input } from '../command-table/table.js';
 import type { CommandContext } from '../context.js';
 import { connectToApi } from '../kubernetes/api.js';
 import { rollout as replacePods } from '../kubernetes/rollout.js';
-
-export interface RolloutFlags {
-  readonly selector: string;
-  /** Such as `5m`. */
-  readonly wait: string;
-}
+import { durationMs } from './flag-values.js';
 
 /** @throws Problem `USAGE`, `REFUSED` */
-export async function rollout({ selector, wait }: RolloutFlags, context: CommandContext): Promise<void> {
-  const waitMsMax = parseDurationMs(wait);
-  if (waitMsMax === undefined)
-    throw usageError(`--wait: expected a duration such as 5m, found ${JSON.stringify(wait)}`);
+export async function rollout(
+  { selector, wait }: Input<'rollout'>,
+  _options: unknown,
+  context: CommandContext,
+): Promise<ExitCode> {
+  const waitMsMax = durationMs('--wait', wait);
   await replacePods({
     api: await connectToApi(selector, context.environment),
     waitMsMax,
@@ -28,4 +25,5 @@ export async function rollout({ selector, wait }: RolloutFlags, context: Command
     sleep: async (ms) => sleep(ms),
     tell: (line) => context.stdout.write(`${line}\n`),
   });
+  return EXIT_OK;
 }

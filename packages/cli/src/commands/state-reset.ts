@@ -1,62 +1,53 @@
 /** `state reset`: a chain begins again under the same id. This file has the flags, the question and the words. */
 
-import { Problem, usageError } from '@quorumsign/base';
+import { type Problem, refused, usageError } from '@quorumsign/base';
 import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/core';
 import { resetChain } from '@quorumsign/daemon';
-import { type Config, findResetTarget } from '@quorumsign/home';
-import { type CommandAnswer, type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { parseHeight } from '../create/floor.js';
+import { type Config, findResetTarget, parseHeight } from '@quorumsign/home';
+import type { CommandAnswer } from '../answer.js';
+import type { Input } from '../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../context.js';
 import { confirm } from './confirm.js';
 import { loadCommandConfig } from './usable-config.js';
 
 /** Programs read `retired` as the folder of the old store, or null if there is none. */
 const NOT_RETIRED = null as string | null;
 
-export interface ResetFlags {
-  readonly floor?: string;
-  readonly resetNumber: string;
-  readonly forgetUpTo?: string;
-  readonly acceptFloor?: string;
-}
-
-/** @throws Problem `USAGE`, `REFUSED`; StoreError `STORE_LOCKED` while the cosigner runs, … */
+/** @throws Problem `USAGE`, `REFUSED`, `STORE_LOCKED` while the cosigner runs, … */
 export async function stateReset(
-  chainId: string,
-  flags: ResetFlags,
+  flags: Input<'state reset'>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
+  const { chainId } = flags;
   const { config } = await loadCommandConfig(options.home, context, [chainId]);
   const { cosigner } = config;
   const target = await findResetTarget({ home: options.home, config }, chainId);
   const claim = {
     chainId,
     floor: flags.floor === undefined ? undefined : parseFloor(flags.floor),
-    life: parseResetNumber(flags.resetNumber),
+    resetNumber: parseResetNumber(flags.resetNumber),
     forgets: flags.forgetUpTo === undefined ? undefined : parseHeight(flags.forgetUpTo, { flag: '--forget-up-to' }),
     accepts: flags.acceptFloor === undefined ? undefined : parseHeight(flags.acceptFloor, { flag: '--accept-floor' }),
   };
   const plan = await resetChain(context, {
     ...target,
     claim,
-    approve: async (verdict, notes) => {
-      for (const note of notes) context.stderr.write(`!! ${note}.\n`);
-      await confirm(chainId, riskOf(verdict, target.chain), options, context);
-    },
+    approve: (verdict) => confirm(chainId, riskOf(verdict, target.chain), options, context),
   });
   if (plan.kind === 'refused') throw refusalError(plan.refusal, chainId, cosigner);
-  const { life, from, forgets } = plan;
-  printAnswer(context, options, {
+  const { resetNumber, from, forgets } = plan;
+  return {
     json: {
       chainId,
       cosigner,
       retired: NOT_RETIRED,
-      resetNumber: life,
-      repeated: life === from,
+      resetNumber,
+      repeated: resetNumber === from,
       forgotten: forgets?.toString() ?? null,
     },
     ...resultOf(plan, claim, cosigner),
-  });
+  };
 }
 
 function parseFloor(text: string): bigint {
@@ -68,10 +59,13 @@ function parseResetNumber(text: string): number {
   throw usageError(`--reset-number: expected a number, such as 1 for the first reset, found ${JSON.stringify(text)}`);
 }
 
-function riskOf({ from, life, earlierMs, forgets }: ResetPlan, { chainId, rpc }: Config['chains'][number]): string {
-  if (life === from)
-    return `${chainId} has reset number ${life} here already, and keeps it. No vote is forgotten. Only its floor can change.`;
-  if (life < from)
+function riskOf(
+  { from, resetNumber, earlierMs, forgets }: ResetPlan,
+  { chainId, rpc }: Config['chains'][number],
+): string {
+  if (resetNumber === from)
+    return `${chainId} has reset number ${resetNumber} here already, and keeps it. No vote is forgotten. Only its floor can change.`;
+  if (resetNumber < from)
     return `This cosigner takes its reset of ${chainId} back. That is right only if the chain has gone on, and has not begun again.`;
   const when = earlierMs === 0 ? 'before' : `on ${new Date(earlierMs).toISOString()}`;
   const again =
@@ -86,18 +80,18 @@ function riskOf({ from, life, earlierMs, forgets }: ResetPlan, { chainId, rpc }:
 }
 
 function resultOf(
-  { from, life, forgets, mark }: ResetPlan,
+  { from, resetNumber, forgets, mark }: ResetPlan,
   { chainId, floor }: Pick<ResetClaim, 'chainId' | 'floor'>,
   cosigner: string,
 ): Omit<CommandAnswer, 'json'> {
   const forgotten = forgets === undefined ? '' : `, and has forgotten its votes up to height ${forgets}`;
-  const state = `${cosigner} ${life === from ? 'keeps' : 'has'} reset number ${life} for ${chainId}${forgotten}`;
+  const state = `${cosigner} ${resetNumber === from ? 'keeps' : 'has'} reset number ${resetNumber} for ${chainId}${forgotten}`;
   const begins =
     mark === undefined
       ? 'If the genesis has an initial_height above 1, run this again with --floor one below it'
       : `Its high-water mark is at height ${mark.height}`;
   const text = `${state}\n${begins}`;
-  if (life <= from)
+  if (resetNumber <= from)
     return {
       text,
       next: [
@@ -111,7 +105,7 @@ function resultOf(
       'reset',
       chainId,
       '--reset-number',
-      `${life}`,
+      `${resetNumber}`,
       ...(floor === undefined ? [] : ['--floor', `${floor}`]),
     ],
     onlyByHand: true,
@@ -124,29 +118,22 @@ function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string):
   const renew = `quorumsign members change --renew ${cosigner}`;
   switch (refusal.code) {
     case 'CHAIN_GOES_ON':
-      return new Problem({
-        code: 'REFUSED',
-        problem: `${chainId} goes on: an RPC endpoint shows its vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, add --forget-up-to ${refusal.height}. Nothing was changed`,
-      });
+      return refused(
+        `${chainId} goes on: an RPC endpoint shows its vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, add --forget-up-to ${refusal.height}. Nothing was changed`,
+      );
     case 'HIDDEN_VOTES':
-      return new Problem({
-        code: 'REFUSED',
-        problem: `${chainId} was recovered or resumed at height ${refusal.height} under reset number ${refusal.from}, so it may have votes up to there. To give ${cosigner} the number of the others, add --floor ${refusal.height}. Only if the chain has begun again since, add --forget-up-to ${refusal.height}. Nothing was changed`,
-      });
+      return refused(
+        `${chainId} was recovered or resumed at height ${refusal.height} under reset number ${refusal.from}, so it may have votes up to there. To give ${cosigner} the number of the others, add --floor ${refusal.height}. Only if the chain has begun again since, add --forget-up-to ${refusal.height}. Nothing was changed`,
+      );
     case 'FLOOR_REFUSED':
-      return new Problem({
-        code: 'REFUSED',
-        problem: `${refusalText(chainId, refusal.refusal)}. Nothing was changed`,
-      });
+      return refused(`${refusalText(chainId, refusal.refusal)}. Nothing was changed`);
     case 'TOO_FAR':
-      return new Problem({
-        code: 'REFUSED',
-        problem: `${chainId} has reset number ${refusal.from} here, which is too far from ${refusal.life}: this store may not know what was signed under that number. If the number is right, give this cosigner a new store: ${renew}. Nothing was changed`,
-      });
+      return refused(
+        `${chainId} has reset number ${refusal.from} here, which is too far from ${refusal.resetNumber}: this store may not know what was signed under that number. If the number is right, give this cosigner a new store: ${renew}. Nothing was changed`,
+      );
     case 'SIGNED_SINCE':
-      return new Problem({
-        code: 'REFUSED',
-        problem: `${chainId} was signed up to height ${refusal.height} under reset number ${refusal.from}. Under number ${refusal.life} those votes could be signed twice. Bring the other cosigners to number ${refusal.from} instead. Nothing was changed`,
-      });
+      return refused(
+        `${chainId} was signed up to height ${refusal.height} under reset number ${refusal.from}. Under number ${refusal.resetNumber} those votes could be signed twice. Bring the other cosigners to number ${refusal.from} instead. Nothing was changed`,
+      );
   }
 }

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
+import type { CommandAnswer } from '../answer.js';
 import { VERSION } from '../version.js';
 
 const PACKAGE = fileURLToPath(new URL('../..', import.meta.url));
@@ -13,23 +13,16 @@ const IN_CHECKOUT = 'packages/cli/';
 /** Characters of a release's commit that are shown, as git does in a repository of this size. */
 const SHOWN = 7;
 
-export async function version(
-  flags: { readonly long: boolean },
-  options: GlobalOptions,
-  context: CommandContext,
-): Promise<void> {
+export function version(flags: { readonly long: boolean }): CommandAnswer {
   const short = { version: VERSION, commit: commit() ?? null, node: process.version };
   const text = `${short.version} (commit ${short.commit ?? 'unknown'}, Node ${short.node})`;
-  if (!flags.long) {
-    printAnswer(context, options, { json: short, text });
-    return;
-  }
+  if (!flags.long) return { json: short, text };
   const platform = `${process.platform}-${process.arch}`;
   const dependencies = pinned(PACKAGE);
   const lines = [['platform', platform], ...Object.entries(dependencies)].map(([name = '', value]) => {
     return `${name.padEnd(28)} ${value}`;
   });
-  printAnswer(context, options, { json: { ...short, platform, dependencies }, text: [text, ...lines].join('\n') });
+  return { json: { ...short, platform, dependencies }, text: [text, ...lines].join('\n') };
 }
 
 /** The commit that a release was made from, or that of the checkout that runs this program. */

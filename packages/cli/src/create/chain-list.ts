@@ -66,10 +66,10 @@ export async function readChainList(
 }
 
 /** Does the work for each chain in turn. The message of an error names flags, so a line before it names the entry. */
-export async function forEachListed<T>(
-  chains: readonly ListedChain[],
+export async function forEachListed<Chain extends ListedChain, T>(
+  chains: readonly Chain[],
   context: Pick<CommandContext, 'stderr'>,
-  work: (chain: ListedChain) => Promise<T>,
+  work: (chain: Chain) => Promise<T>,
 ): Promise<T[]> {
   const results: T[] = [];
   for (const chain of chains) {

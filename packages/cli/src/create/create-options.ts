@@ -1,46 +1,50 @@
-/** The flags of `cluster create`, before they are checked against each other. */
+/** The flags of `cluster create`, and the forms of those that other commands have too. */
 
-export interface CreateFlags {
-  readonly chainId: string | undefined;
-  /** A file with many chains, instead of the flags for one. */
-  readonly chains?: readonly string[] | undefined;
-  readonly tmkmsDir?: string | undefined;
-  readonly cluster: string | undefined;
-  readonly threshold: string | undefined;
-  /** NAME=HOST:PORT */
-  readonly cosigner: readonly string[];
-  /** URL or NAME=URL */
-  readonly node: readonly string[];
-  /** URLs of RPC endpoints. */
-  readonly rpc?: readonly string[];
-  /** HOST:PORT or NAME=HOST:PORT */
-  readonly http: readonly string[];
-  /** grpc://HOST:PORT or NAME=grpc://HOST:PORT */
-  readonly listen: readonly string[];
-  /** one-way or mutual */
-  readonly tls: string | undefined;
-  readonly tlsCertificate: string | undefined;
-  readonly tlsKey: string | undefined;
-  readonly tlsClientCa: string | undefined;
-  readonly key: string | undefined;
-  /** Public parts of the shards of Horcrux. */
-  readonly shards: readonly string[];
-  /** The cosigners make the key together, when they run. */
-  readonly noKey: boolean;
-  readonly state: string | undefined;
-  readonly floor: string | undefined;
-  readonly neverSigned: boolean;
-  /** NAME=FILE for a new home, NAME=age1… for one that exists. */
-  readonly homeKey?: readonly string[];
-  readonly passphraseFile: string | undefined;
-  readonly plaintextShares: boolean;
-  readonly out: string;
-  /** Instead of `out`: where values and Secrets for the Helm chart are written. */
-  readonly helm: string | undefined;
-}
+import { usageError } from '@quorumsign/base';
+import { asHttp, ENDPOINTS_MAX, hostPort, rpcUrlProblem } from '@quorumsign/home';
+import type { Input } from '../command-table/table.js';
+
+export type CreateFlags = Input<'cluster create'>;
 
 /** What `--chains` says of one chain. */
 export type ListedChain = Pick<CreateFlags, 'key' | 'state' | 'floor' | 'neverSigned' | 'node'> & {
   readonly chainId: string;
   readonly rpc: readonly string[];
 };
+
+/** A flag for all cosigners (`VALUE`), or for one of them (`NAME=VALUE`). */
+export interface Target {
+  /** Undefined: all cosigners. */
+  readonly name: string | undefined;
+  readonly value: string;
+}
+
+/** @throws Problem `USAGE` if no cosigner has the name */
+export function splitTarget(text: string, names: readonly string[], flag: string): Target {
+  const match = /^([A-Za-z0-9._-]+)=(.*)$/.exec(text);
+  if (match?.[1] === undefined || match[2] === undefined) return { name: undefined, value: text };
+  if (names.includes(match[1])) return { name: match[1], value: match[2] };
+  throw usageError(`${flag}: ${match[1]} is not a cosigner; before "=", give one of ${names.join(', ')}`);
+}
+
+/** @throws Problem `USAGE` */
+export function parseHttp(text: string, names: readonly string[]): { name: string | undefined; address: string } {
+  const { name, value } = splitTarget(text, names, '--http');
+  if (!hostPort.safeParse(value).success)
+    throw usageError(`--http: expected HOST:PORT, found ${JSON.stringify(value)}`);
+  return { name, address: value };
+}
+
+/** A URL may hold a token, so no message repeats it. @returns each URL once. @throws Problem `USAGE` */
+export function parseRpc(given: readonly string[]): string[] {
+  const urls = given.map(asHttp);
+  for (const [index, url] of urls.entries()) {
+    const problem = rpcUrlProblem(url);
+    if (problem !== undefined) throw usageError(`--rpc number ${index + 1}: ${problem}`);
+  }
+  const once = urls.filter(
+    (url, index) => urls.findIndex((each) => new URL(each).href === new URL(url).href) === index,
+  );
+  if (once.length > ENDPOINTS_MAX) throw usageError(`give --rpc at most ${ENDPOINTS_MAX} times`);
+  return once;
+}

@@ -2,12 +2,10 @@
 
 import { usageError } from '@quorumsign/base';
 import { grantFloor } from '@quorumsign/daemon';
-import { type DealtKey, type Floor, type FloorRequest, type GivenFloor, parseHeight } from '@quorumsign/home';
+import { type DealtKey, type Floor, type GivenFloor, parseHeight } from '@quorumsign/home';
 import { formatHrs, type MarkRecord } from '@quorumsign/sign-state';
 import type { CommandContext } from '../context.js';
 import type { CreateFlags } from './create-options.js';
-
-export { parseHeight };
 
 type FloorFlags = Pick<CreateFlags, 'state' | 'floor' | 'neverSigned' | 'key' | 'rpc'>;
 
@@ -18,15 +16,16 @@ export async function grantedFloor(
   { group }: Pick<DealtKey, 'group'>,
   context: CommandContext,
 ): Promise<Floor> {
-  const request = { ...floorRequestOf(flags, chainId), publicKey: group.groupKey };
+  const request = {
+    chainId,
+    keyFile: flags.key,
+    given: givenFloor(flags),
+    rpc: flags.rpc ?? [],
+    publicKey: group.groupKey,
+  };
   const { floor, warnings } = await grantFloor(context, request);
   for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
   return floor;
-}
-
-/** @throws Problem `USAGE` */
-export function floorRequestOf(flags: FloorFlags, chainId: string): FloorRequest {
-  return { chainId, keyFile: flags.key, given: givenFloor(flags), rpc: flags.rpc ?? [] };
 }
 
 function givenFloor({ state, floor, neverSigned, key }: FloorFlags): GivenFloor | undefined {
@@ -47,3 +46,7 @@ export function floorText(mark: MarkRecord | undefined, standBy = false): string
   if (mark === undefined) return 'none: this key has never signed';
   return `${formatHrs(mark)}: nothing at or below is ever signed`;
 }
+
+/** The advice for a chain that commits no block without this validator (`docs/operation/moving-a-validator.md`). */
+export const IF_CHAIN_HALTS: string = `If the chain halts without this validator, give resume the old signer's state file with --state, before the node starts.
+   For tmkms or Horcrux, stop it in order and add --stopped-cleanly: see docs/operation/moving-a-validator.md.`;

@@ -16,13 +16,13 @@ import {
 import type { PreparedHomeKey } from '@quorumsign/home/keystore';
 import type { CommandContext } from '../context.js';
 import type { CreateFlags } from './create-options.js';
-import { splitTarget } from './split-target.js';
+import { splitTarget } from './create-options.js';
 
-export type LockFlags = Pick<CreateFlags, 'homeKey' | 'passphraseFile' | 'plaintextShares'>;
+export type LockFlags = Pick<CreateFlags, 'passphraseFile' | 'plaintextShares'> & Partial<Pick<CreateFlags, 'homeKey'>>;
 
 type PublicKey = Pick<PreparedHomeKey, 'recipient'>;
 
-/** For homes that are made here. @throws Problem `USAGE`, `FILE`; KeystoreError */
+/** For homes that are made here. @throws Problem `USAGE`, `FILE`, `key` */
 export function locksForNewHomes(
   flags: LockFlags,
   names: readonly string[],

@@ -11,9 +11,10 @@ import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, sta
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { isProblem, Problem } from '@quorumsign/base';
 import type { StatusJson } from '@quorumsign/daemon/status';
 import { freePorts } from './free-ports.js';
-import { NothingMoves, patiently, sleep } from './patience.js';
+import { patiently, sleep } from './patience.js';
 
 /** Time limit of a status request. A busy machine needs longer for an answer too. */
 const STATUS_MS_MAX = 5000;
@@ -177,7 +178,7 @@ export class LocalCluster {
    * Waits for a condition as long as the logs grow.
    *
    * @param what - description for messages, or a function that returns it
-   * @throws NothingMoves, with the ends of the logs as its cause
+   * @throws Problem `WAIT_FAILED`, with the ends of the logs as its cause
    */
   async until(condition: () => unknown, what: string | (() => string), pauseMs = 50): Promise<void> {
     const words = typeof what === 'function' ? what : () => what;
@@ -190,7 +191,7 @@ export class LocalCluster {
     try {
       await patiently(holds, { what: words, progress, tell: (text) => this.tell(text), pauseMs });
     } catch (error) {
-      if (error instanceof NothingMoves && !this.hasFailed) this.#fail(error.message);
+      if (isProblem(error, 'WAIT_FAILED') && !this.hasFailed) this.#fail(error.text);
       throw error;
     }
   }
@@ -200,7 +201,7 @@ export class LocalCluster {
     const ends = this.names.map(
       (name) => `--- ${name}\n${this.log(name).trimEnd().split('\n').slice(-LINES_SHOWN).join('\n')}`,
     );
-    throw new NothingMoves(problem, { cause: ends.join('\n') });
+    throw new Problem('WAIT_FAILED', problem, { cause: ends.join('\n') });
   }
 
   /** Sends SIGTERM to all, and waits a while for them to end. Then it does {@link destroy}. */

@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
+import { Problem } from '@quorumsign/base';
 
 /**
  * Longest time without any change. A starting cosigner writes a log line sooner than that, even on
@@ -22,11 +23,6 @@ const BUSY_PERCENT = 50;
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** A wait has failed. The message is for the person who waits, and needs no stack. */
-export class NothingMoves extends Error {
-  override readonly name = 'NothingMoves';
-}
-
 export interface Patience {
   /** Describes the wait: "gamma to be ready". */
   what(): string;
@@ -38,7 +34,7 @@ export interface Patience {
   readonly quietMsMax?: number;
 }
 
-/** Resolves when `holds()` returns true. @throws NothingMoves */
+/** Resolves when `holds()` returns true. @throws Problem `WAIT_FAILED` */
 export async function patiently(
   holds: () => unknown,
   { what, progress, tell = () => {}, pauseMs = 50, quietMsMax = QUIET_MS_MAX }: Patience,
@@ -54,10 +50,11 @@ export async function patiently(
     last = now;
     const waited = `${Math.round((nowMs - startMs) / 1000)} s`;
     if (nowMs - movedMs > quietMsMax)
-      throw new NothingMoves(
+      throw new Problem(
+        'WAIT_FAILED',
         `waited ${waited} for ${what()}, and nothing moved in the last ${Math.round(quietMsMax / 1000)} s`,
       );
-    if (nowMs - startMs > TOTAL_MS_MAX) throw new NothingMoves(`waited ${waited} for ${what()}`);
+    if (nowMs - startMs > TOTAL_MS_MAX) throw new Problem('WAIT_FAILED', `waited ${waited} for ${what()}`);
     if (nowMs - toldMs > TELL_EVERY_MS) {
       tell(`waiting for ${what()}, for ${waited} now${isBusy() ? '; this machine is busy' : ''}`);
       toldMs = nowMs;

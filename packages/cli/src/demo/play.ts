@@ -5,17 +5,20 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from './checker.js';
+import type { TextSink } from '../context.js';
+import { type Checker, percentile } from './checker.js';
 import type { LocalCluster } from './local-cluster.js';
 import { isBusy } from './patience.js';
-import { blockOf, type Validator } from './validator.js';
-import type { View } from './view.js';
+import { blockOf, MISSED_MS, type Validator } from './validator.js';
 
 const HEIGHTS = 40n;
 const PROPOSE_EVERY = 5n;
 const KILL_AT = 12n;
 const RESTART_AT = 20n;
 const CONFLICT_AT = 28n;
+/** Heights from one line to the next where no line is redrawn. */
+const PLAIN_EVERY = 4;
+const CLEAR_LINE = '\r\u001b[2K';
 
 export interface Stage {
   /** Its cosigners run. */
@@ -32,7 +35,7 @@ export interface Played {
   readonly wasBusy: boolean;
 }
 
-/** @throws NothingMoves; the reason of the signal */
+/** @throws Problem `WAIT_FAILED`; the reason of the signal */
 export async function play(stage: Stage): Promise<Played> {
   const { cluster, validator, view, blockMs, signal } = stage;
   let killed: string | undefined;
@@ -92,4 +95,64 @@ function lineOf(height: bigint, leader: string | undefined, { latencies, missed 
   const ms = (value = Number.NaN) => `${value.toFixed(1).padStart(6)} ms`;
   const times = `last ${ms(recent.at(-1))}  median ${ms(percentile(recent, 0.5))}`;
   return `height ${String(height).padStart(3)}  leader ${(leader ?? 'nobody').padEnd(6)}  ${times}  missed ${missed.length}`;
+}
+
+/** What the demo shows while it runs: events, and a line about the current height. */
+export interface View {
+  say(text: string): void;
+  show(line: string, height: bigint | number): void;
+}
+
+/** @param isLive - whether the line about the height is redrawn in its place */
+export function createView(sink: Pick<TextSink, 'write'>, isLive: boolean): View {
+  return {
+    say: (text) => sink.write(`${isLive ? CLEAR_LINE : ''}* ${text}\n`),
+    show: (line, height) => {
+      if (isLive) sink.write(`${CLEAR_LINE}${line}`);
+      else if (Number(height) % PLAIN_EVERY === 0) sink.write(`${line}\n`);
+    },
+  };
+}
+
+export interface Summary {
+  readonly json: {
+    readonly ok: boolean;
+    readonly asked: number;
+    readonly signatures: number;
+    readonly doubleSigns: number;
+    readonly problems: readonly string[];
+  };
+  readonly text: string;
+}
+
+/** The end of the demo: its figures, and whether all went well. */
+export function summaryOf(
+  { latencies, missed, delayed, refused, asked, longestGapMs }: Validator,
+  { signatures, doubled }: Checker,
+  { refusal, wasBusy }: Played,
+): Summary {
+  const rows = {
+    'votes and proposals asked': asked,
+    [`missed (no sentry had it after ${MISSED_MS / 1000} s)`]: missed.length,
+    ...(delayed.length === 0 ? {} : { 'signed late: the machine was busy': delayed.length }),
+    'latency p50 / p99': `${percentile(latencies, 0.5).toFixed(1)} / ${percentile(latencies, 0.99).toFixed(1)} ms`,
+    'longest gap between two signatures': `${longestGapMs.toFixed(0)} ms`,
+    'signatures seen by the checker': signatures,
+    'double signs': doubled.length,
+  };
+  const late = delayed.length === 0 ? '' : `, and these votes were late for it: ${delayed.join('; ')}`;
+  const problems = [
+    ...missed,
+    ...doubled.map((each) => `double sign at ${each}`),
+    ...refused.map((each) => `wrongly refused: ${each}`),
+    ...(refusal === undefined ? ['neither of the two different blocks was refused'] : []),
+  ];
+  const lines = [
+    '',
+    ...Object.entries(rows).map(([name, value]) => `${name.padEnd(38)} ${value}`),
+    ...(wasBusy ? ['', `This machine was overloaded. The times above are longer than the cluster needs${late}.`] : []),
+    ...problems.map((each) => `!! ${each}`),
+  ];
+  const json = { ok: problems.length === 0, asked, signatures, doubleSigns: doubled.length, problems };
+  return { json, text: lines.join('\n') };
 }

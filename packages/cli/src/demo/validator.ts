@@ -4,11 +4,10 @@
  */
 
 import { createHash, randomBytes } from 'node:crypto';
-import { systemClock } from '@quorumsign/base';
+import { isProblem, systemClock } from '@quorumsign/base';
 import {
   type TestBlockId,
   TestNode,
-  TestNodeError,
   type TestNodeOptions,
   type TestSignResult,
   type TestTimestamp,
@@ -20,7 +19,7 @@ import { isBusy } from './patience.js';
 export const MISSED_MS = 1000;
 
 /** Errors of a node that got a wrong answer, as opposed to none. */
-const WRONG_ANSWERS = ['SIGNATURE_INVALID', 'NODE_PANIC', 'REPLY_MALFORMED', 'REPLY_TOO_LARGE'];
+const WRONG_ANSWERS = ['SIGNATURE_INVALID', 'NODE_PANIC', 'REPLY_MALFORMED', 'REPLY_TOO_LONG'];
 
 type VoteType = 'prevote' | 'precommit';
 type Step = 'proposal' | VoteType;
@@ -152,7 +151,7 @@ export class Validator {
     asked: Promise<TestSignResult>,
   ): Promise<TestSignResult> {
     const answer = await asked.catch((error: unknown) => {
-      if (error instanceof TestNodeError && WRONG_ANSWERS.includes(error.code))
+      if (isProblem(error, 'test-node') && WRONG_ANSWERS.includes(error.code))
         this.refused.push(`${step} ${height}: ${error.message}`);
       throw error;
     });

@@ -385,7 +385,7 @@ describe('a cluster that runs', () => {
   ])('init leaves a URL with %s on the machines, and apply keeps that', async (what, rest) => {
     const url = `http://${rest.replace('HOST', (await lab.entry('rpc')).address)}`;
     const before = configOf('alpha');
-    await lab.cluster.configure('alpha', (text) => text.replace('- chainId: pod-1\n', `$&    rpc: ["${url}"]\n`));
+    await lab.cluster.configure('alpha', (text) => text.replace('- chainId: "pod-1"\n', `$&    rpc: ["${url}"]\n`));
     await lab.cluster.must('alpha', 'config', 'reload');
     const file = join(lab.desk, `found with ${what}.yaml`);
     await initFile(lab.context, { file, version: VERSION, from: ALL.map((ssh) => ({ name: ssh, ssh })) });

@@ -1,11 +1,12 @@
 import { PassThrough } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
-import { HELLO, LINE_CHARACTERS_MAX, serve } from '@quorumsign/daemon/channel';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { nextStepLines } from '../../src/answer.js';
+import { HELLO, LINE_CHARACTERS_MAX } from '../../src/channel/messages.js';
+import { serve } from '../../src/channel/serve.js';
 import { commandOf, replyOf } from '../../src/cluster-file/machines/as-command.js';
 import { ProcessChannel, SILENCE_MS_MAX } from '../../src/cluster-file/machines/channel.js';
 import { Host } from '../../src/cluster-file/machines/host.js';
-import { nextStepLines } from '../../src/next-steps.js';
 
 const ask = (name, more = {}) => ({ operation: { do: name, chainId: 'main-1', ...more }, output: 'json' });
 const DONE = { code: 0, text: 'done' };

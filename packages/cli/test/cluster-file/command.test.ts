@@ -1,14 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { NEED_A_RESTART } from '@quorumsign/daemon/apply';
 import { afterAll, describe, expect, it } from 'vitest';
 import { FIXED_SETTINGS } from '../../../daemon/src/cosigner/reload.js';
-import { FIXED } from '../../../daemon/src/reload/fixed-settings.js';
+import { FIXED } from '../../../daemon/src/reload/reloader.js';
 import { loadFile } from '../../src/cluster-file/file/load.js';
 import { commandLine, connect } from '../../src/cluster-file/machines/machine.js';
 import { SCRIPTS } from '../../src/cluster-file/machines/scripts.js';
-import { NEED_A_RESTART } from '../../src/cluster-file/plan/settings.js';
-import { doctorText } from '../../src/commands/cluster/doctor-text.js';
+import { doctorText } from '../../src/commands/with-file/doctor-text.js';
 import { run } from '../../src/program.js';
 import { testContext } from '../context.js';
 import { KEY } from '../validator-key.js';

@@ -104,7 +104,7 @@ describe('in a cluster that runs', () => {
     lab.file.chains[0].priority = 'high';
     Object.assign(lab.file.cosigners[0].settings ?? {}, { signing: { deadline: '3s' } });
     for (const name of ALL)
-      await lab.cluster.configure(name, (text) => text.replace('- chainId: main-1\n', '$&    priority: high\n'));
+      await lab.cluster.configure(name, (text) => text.replace('- chainId: "main-1"\n', '$&    priority: high\n'));
     await lab.cluster.configure('alpha', (text) => `${text}signing: { deadline: 3s }\n`);
     await lab.cluster.must('gamma', 'config', 'reload');
     expect(

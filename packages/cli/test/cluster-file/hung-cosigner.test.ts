@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { homePaths } from '../../../home/src/home-paths.js';
-import { MachineError } from '../../src/cluster-file/machines/machine-error.js';
-import { perform } from '../../src/commands/cluster/perform.js';
+import { perform } from '../../src/channel/perform.js';
+import { failureOf, machineProblem } from '../../src/cluster-file/machines/failure.js';
 
 it.each([
   { silentMs: 60_000, questions: 1 },
@@ -29,5 +29,8 @@ it.each([
   await once(server.listen(homePaths(home).adminSocket), 'listening');
   const reply = await perform({ part: { do: 'report' } }, () => {}, home, { now: () => new Date() });
   expect(asked).toBe(questions);
-  expect(MachineError.of('alpha', reply)).toMatchObject({ isAway: true, reason: /does not answer.*restart it/ });
+  expect(failureOf(machineProblem('alpha', reply))).toMatchObject({
+    isAway: true,
+    reason: /does not answer.*restart it/,
+  });
 });

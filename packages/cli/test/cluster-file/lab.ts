@@ -7,19 +7,22 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requestSchema } from '@quorumsign/daemon/channel';
 import { addressOf, readOfflineKey } from '@quorumsign/home/keystore';
 import { stringify } from 'yaml';
+import { parseRequest } from '../../src/channel/messages.js';
+import { perform } from '../../src/channel/perform.js';
 import { applyFile, type PlanRequest, planFile } from '../../src/cluster-file/apply/apply.js';
-import { forward } from '../../src/cluster-file/commands/forward.js';
-import type { Answer } from '../../src/cluster-file/commands/request.js';
 import type { ClusterContext } from '../../src/cluster-file/context.js';
 import type { ClusterFile, CosignerEntry } from '../../src/cluster-file/file/schema.js';
 import { commandOf, replyOf } from '../../src/cluster-file/machines/as-command.js';
 import type { Outcome } from '../../src/cluster-file/machines/machine.js';
+import type { Answer } from '../../src/cluster-file/operations/request.js';
+import { runOperation } from '../../src/cluster-file/operations/run.js';
 import type { Plan } from '../../src/cluster-file/plan/types.js';
-import { operationOf } from '../../src/commands/cluster/operation-of.js';
-import { perform } from '../../src/commands/cluster/perform.js';
+import { fieldsOf } from '../../src/command-table/row.js';
+import { rowOf } from '../../src/command-table/table.js';
+import { operationOf } from '../../src/commands/with-file/operation.js';
+import { readFields } from '../../src/flags.js';
 import { build, run } from '../../src/program.js';
 import { testContext } from '../context.js';
 import { freePort } from '../ports.js';
@@ -107,7 +110,7 @@ export class Lab {
           const { args, stdin } = commandOf(request);
           let [reply, shown] = [];
           const outcome = await this.#pass(machine, ['quorumsign', ...args], stdin, async () => {
-            const sent = requestSchema.parse(JSON.parse(JSON.stringify(request)));
+            const sent = parseRequest(JSON.parse(JSON.stringify(request)));
             reply = JSON.parse(JSON.stringify(await perform(sent, onSays, this.cluster.home(machine), contextThere())));
             const stdout = (request.output !== 'text' && JSON.stringify(reply.result, null, 2)) || reply.text;
             shown = { code: reply.code, stdout, stderr: reply.refusal?.message ?? '' };
@@ -174,8 +177,9 @@ export class Lab {
       .reduce((parent, word) => parent.commands.find((each) => each.name() === word), program);
     parsed.args = parsed.parseOptions(flags).operands;
     parsed.processedArgs = [parsed.args[0] ?? parsed.opts().chainId];
-    await forward(this.context, {
-      ...(await operationOf(command, parsed)),
+    const row = rowOf({ do: command });
+    await runOperation(this.context, {
+      ...(await operationOf(row, readFields(parsed, fieldsOf(row)))),
       file: this.save(),
       only: [],
       output: 'json',

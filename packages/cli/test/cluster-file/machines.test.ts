@@ -1,11 +1,12 @@
 // What is checked of a machine, and what a login may be like. `npm run test:apply` has the real ones.
 
 import { expect, it } from 'vitest';
-import { withCredential } from '../../src/cluster-file/commands/doctor.js';
-import { Host, MachineError } from '../../src/cluster-file/machines/host.js';
+import { failureOf, machineProblem } from '../../src/cluster-file/machines/failure.js';
+import { Host } from '../../src/cluster-file/machines/host.js';
 import { commandLine, connect } from '../../src/cluster-file/machines/machine.js';
 import { inShell, withoutGreeting } from '../../src/cluster-file/machines/shell.js';
 import { LATE, observe } from '../../src/cluster-file/observe.js';
+import { withCredential } from '../../src/cluster-file/operations/doctor.js';
 import type { Fitness, Seen } from '../../src/cluster-file/plan/types.js';
 import { EMPTY, entryOf, kinds, machine, NAMES, planned, refusal, STOPPED, status, WANTED } from './planned.js';
 
@@ -80,7 +81,7 @@ it('a script and its arguments pass a login that greets, as one line', async () 
 
 it('a machine with a changed host key is not called away', () => {
   const stderr = '@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @\r\nHost key verification failed.';
-  const { isAway, reason } = new MachineError('alpha', { code: 255, stdout: '', stderr });
+  const { isAway, reason } = failureOf(machineProblem('alpha', { code: 255, text: '', refusal: { message: stderr } }));
   expect([isAway, reason]).toEqual([false, expect.stringContaining('host key has CHANGED')]);
 });
 

@@ -4,19 +4,19 @@ import { type AskedStatus, FLOOR_ROUND, mayStop, restartRank } from '@quorumsign
 import { loadConfig } from '@quorumsign/home';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ClusterView } from '../../../core/src/signing/cluster/cluster-view.js';
-import { ownLives } from '../../../core/src/signing/resets/own-lives.js';
+import { ownResets } from '../../../core/src/signing/resets/chain-resets.js';
 import { reportHome } from '../../../daemon/src/apply/report.js';
 import type { KubernetesApi } from '../../src/kubernetes/api.js';
 import { rollout } from '../../src/kubernetes/rollout.js';
 import { ALL, PATIENCE, RunningCluster } from '../running-cluster.js';
 import { planned } from './planned.js';
 
-/** `lacks`, `holds` and `life` are of the chain y. */
+/** `lacks`, `holds` and `resetNumber` are of the chain y. */
 interface State {
   away?: boolean;
   lacks?: boolean;
   holds?: boolean;
-  life?: number;
+  resetNumber?: number;
   diskMs?: number;
   linkMs?: number;
 }
@@ -26,7 +26,7 @@ const HUNG = { diskMs: 60_000 };
 const OUT_OF_Y: [State, string][] = [
   [{ lacks: true }, 'c lacks its entry or key share'],
   [{ holds: true }, 'c holds it'],
-  [{ life: 1 }, 'c has another reset number'],
+  [{ resetNumber: 1 }, 'c has another reset number'],
 ];
 
 /** Each letter is a member, and a leads. */
@@ -40,7 +40,7 @@ function cluster(states: Record<string, State> = {}, letters = 'abc'): AskedStat
     const view = new ClusterView({
       options: { name, threshold, members: names.map((each, at) => ({ name: each, identifier: at + 1 })) },
       chains: new Map(served(name).map((chainId) => [chainId, {}])),
-      lives: ownLives(undefined),
+      resets: ownResets(undefined),
       nowMs: () => 0,
       isHeld: () => false,
       isConnected: (peer) => !of(peer).away,
@@ -48,13 +48,13 @@ function cluster(states: Record<string, State> = {}, letters = 'abc'): AskedStat
       delays: (each) => ({ diskMs: 1, cpuMs: 0, linkMs: 1, latestMs: 1, ...of(each) }),
     });
     for (const each of running) {
-      const { life = 0, holds: holdsBack = false } = of(each);
-      const notes = [{ pause: { version: 1, chainId: 'y', life }, suspects: [], holdsBack }];
+      const { resetNumber = 0, holds: holdsBack = false } = of(each);
+      const notes = [{ pause: { version: 1, chainId: 'y', life: resetNumber }, suspects: [], holdsBack }];
       view.heard(each, { served: { chainIds: served(each) }, pauses: { notes } });
-      view.heardLives(each, { chains: [{ chainId: 'y', life, resets: life }] });
+      view.heardResets(each, { chains: [{ chainId: 'y', life: resetNumber, resets: resetNumber }] });
     }
     view.judge({ slowMs: 200, isLoaded: false });
-    const { lacks, holds, life } = of(name);
+    const { lacks, holds, resetNumber } = of(name);
     return {
       cosigner: name,
       ready: running.length >= threshold,
@@ -66,7 +66,7 @@ function cluster(states: Record<string, State> = {}, letters = 'abc'): AskedStat
       peers: names.filter((each) => each !== name).map((each) => ({ name: each, connected: !of(each).away })),
       chains: [
         { chainId: 'x', address: 'A' },
-        { chainId: 'y', address: lacks ? null : 'B', resetNumber: life, pause: holds ? {} : undefined },
+        { chainId: 'y', address: lacks ? null : 'B', resetNumber, pause: holds ? {} : undefined },
       ],
     };
   });

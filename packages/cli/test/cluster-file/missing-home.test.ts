@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { perform } from '../../src/channel/perform.js';
 import { Session } from '../../src/cluster-file/apply/session.js';
-import { perform } from '../../src/commands/cluster/perform.js';
 import { entryOf, WANTED } from './planned.js';
 
 it('a run takes the lease of each home that is left, and makes no lost one', async () => {

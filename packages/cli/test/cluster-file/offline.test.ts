@@ -16,7 +16,7 @@ import {
 import { join } from 'node:path';
 import { armor, Decrypter } from 'age-encryption';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { leave } from '../../src/cluster-file/commands/leave.js';
+import { leave } from '../../src/cluster-file/operations/leave.js';
 import { ALL } from '../running-cluster.js';
 import { changes, GONE, Lab, OFFLINE_PASSPHRASE } from './lab.js';
 

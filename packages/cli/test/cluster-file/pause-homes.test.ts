@@ -2,8 +2,8 @@
 
 import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
-import { countPaused } from '../../src/cluster-file/commands/pause-homes.js';
-import type { Answer } from '../../src/cluster-file/commands/request.js';
+import { countPaused } from '../../src/cluster-file/operations/pause-homes.js';
+import type { Answer } from '../../src/cluster-file/operations/request.js';
 import type { Seen } from '../../src/cluster-file/plan/types.js';
 import { EPOCH, machine, STOPPED, status } from './planned.js';
 

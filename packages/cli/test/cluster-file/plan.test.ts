@@ -1,7 +1,7 @@
 // Each guard of the planner by itself, on machines that are only data.
 
 import { describe, expect, it } from 'vitest';
-import { stopBySeconds } from '../../src/cluster-file/plan/turns.js';
+import { stopBySeconds } from '../../src/cluster-file/plan/quorum.js';
 import type { Seen } from '../../src/cluster-file/plan/types.js';
 import {
   allKinds,
@@ -28,6 +28,12 @@ import {
 
 it('a cluster that is as the file says gets no step', () => {
   expect(planned({})).toMatchObject({ steps: [], refusals: [], later: [] });
+});
+
+it('the plan says when the offline directory has no key, and goes on', () => {
+  const note = expect.stringContaining('Neither the CA nor a backup key is in');
+  expect(planned({}, { caKey: undefined })).toMatchObject({ refusals: [], later: [], notes: [note] });
+  expect(planned({}).notes).toEqual([]);
 });
 
 it('the plan names each node that the file would drop, once', () => {

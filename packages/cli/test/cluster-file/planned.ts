@@ -2,8 +2,7 @@
 
 import type { Settings, Wanted } from '../../src/cluster-file/file/schema.js';
 import { plan } from '../../src/cluster-file/plan/plan.js';
-import { firstEpoch } from '../../src/cluster-file/plan/refusals.js';
-import { emptySettings } from '../../src/cluster-file/plan/settings.js';
+import { emptySettings, firstEpoch } from '../../src/cluster-file/plan/settings.js';
 import type { Plan, Seen } from '../../src/cluster-file/plan/types.js';
 
 export const BACKUP_KEY = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findSealedSeed } from '@quorumsign/home/keystore';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { leave as leaveCluster } from '../../src/cluster-file/commands/leave.js';
+import { leave as leaveCluster } from '../../src/cluster-file/operations/leave.js';
 import { ALL } from '../running-cluster.js';
 import { GONE, Lab } from './lab.js';
 

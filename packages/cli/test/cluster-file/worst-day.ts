@@ -7,7 +7,7 @@ import { systemClock } from '@quorumsign/base';
 import { TestNode } from '@quorumsign/privval/test-node';
 import { expect, vi } from 'vitest';
 import { MockChain, MockEndpoint } from '../../../../test/support/mock-rpc.mjs';
-import type { Answer } from '../../src/cluster-file/commands/request.js';
+import type { Answer } from '../../src/cluster-file/operations/request.js';
 import { freePort } from '../ports.js';
 import { ALL, PATIENCE } from '../running-cluster.js';
 import { changes, Lab } from './lab.js';

@@ -34,7 +34,7 @@ it('a script waits for ten minutes if something moves each minute', async () => 
 it('a script ends two minutes after the last move, and says what did not come', async () => {
   const { waiting } = waitFor(10 * MINUTE_MS, 3 * MINUTE_MS);
   await vi.advanceTimersByTimeAsync(6 * MINUTE_MS);
-  expect(await waiting).toBe('waited 300 s for gamma to be ready, and nothing moved in the last 120 s');
+  expect(await waiting).toBe('WAIT_FAILED: waited 300 s for gamma to be ready, and nothing moved in the last 120 s');
 });
 
 it('a script says what it waits for when that takes more than a second or two', async () => {

@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type OutgoingHttpHeaders, request }
 import { text } from 'node:stream/consumers';
 import { FORMATS } from '@quorumsign/base';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { answerOther, askOthers } from '../../../daemon/src/cluster/others.js';
 import { askForHeight } from '../../../daemon/src/history/questions.js';
+import { answerOther, askOthers } from '../../../daemon/src/peer-questions/others.js';
 import { fakeCosigner } from '../context.js';
 import { expectNewer, type Home, makeHome } from './homes.js';
 

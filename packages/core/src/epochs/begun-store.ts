@@ -3,8 +3,8 @@
 import { compareHrs, isNextKeyId } from '@quorumsign/sign-state';
 import { Admission, type ChangeRecord, type StorePosition } from '../gen/cosigner/cosigner.js';
 import { type Epoch, NO_EPOCH } from '../signing/epoch.js';
-import { ImpossibleError } from '../signing/errors.js';
-import { lifeOf } from '../signing/resets/chain-lives.js';
+import { impossible } from '../signing/errors.js';
+import { resetNumberOf } from '../signing/resets/chain-resets.js';
 import { neverSignedBudget, timeOf } from '../signing/signer/chain-heights.js';
 import { beginBudget } from '../signing/signer/height-budget.js';
 import type { HeightBudget, RestoredStore } from '../signing/storage/records.js';
@@ -18,18 +18,19 @@ import type { NextEpoch } from './ceremony/ceremony-deps.js';
  * @param self - this cosigner's name, and its clock
  */
 export function atEpoch(
-  { shareSet, record, marks: carried, lives, peerStores, chainRecords, wasRecovered }: NextEpoch,
+  { shareSet, record, marks: carried, resets, peerStores, chainRecords, wasRecovered }: NextEpoch,
   { name, wallMs }: { readonly name: string; readonly wallMs: number },
   old: RestoredStore,
 ): RestoredStore {
   const { epoch, members, chains } = shareSet;
-  const staysInLife = (chainId: string): boolean => lifeOf(old, chainId) === lifeOf({ lives }, chainId);
-  const kept = old.marks.filter(({ chainId }) => staysInLife(chainId));
+  const keepsResetNumber = (chainId: string): boolean =>
+    resetNumberOf(old, chainId) === resetNumberOf({ resets }, chainId);
+  const kept = old.marks.filter(({ chainId }) => keepsResetNumber(chainId));
   const marks = new Map([...kept, ...carried].map((mark) => [mark.chainId, mark]));
   for (const mark of kept)
     if (compareHrs(marks.get(mark.chainId) ?? mark, mark) < 0)
-      throw new ImpossibleError(`the mark of ${mark.chainId} would fall in the next epoch`);
-  const heights = new Map<string, HeightBudget>([...old.heights].filter(([chainId]) => staysInLife(chainId)));
+      throw impossible(`the mark of ${mark.chainId} would fall in the next epoch`);
+  const heights = new Map<string, HeightBudget>([...old.heights].filter(([chainId]) => keepsResetNumber(chainId)));
   for (const { chainId } of chains) {
     if (heights.has(chainId) || isNextKeyId(chainId)) continue;
     // A new member learns from the marks how high a chain is. A mark may be weeks old, so the time of
@@ -50,7 +51,7 @@ export function atEpoch(
     marks: [...marks.values()],
     heights,
     changes: record,
-    lives: lives.size === 0 ? undefined : lives,
+    resets: resets.size === 0 ? undefined : resets,
     chainRecords,
     wasRecovered,
   };
@@ -60,9 +61,9 @@ export function atEpoch(
 /** The state of a store that leaves its epoch and is in none then. */
 export function atNoEpoch(
   changes: ChangeRecord,
-  { marks, heights, lives, chainRecords, wasRecovered }: RestoredStore,
+  { marks, heights, resets, chainRecords, wasRecovered }: RestoredStore,
 ): RestoredStore {
-  return { ...newEpoch(NO_EPOCH, new Map()), begunMs: 0, marks, heights, changes, lives, chainRecords, wasRecovered };
+  return { ...newEpoch(NO_EPOCH, new Map()), begunMs: 0, marks, heights, changes, resets, chainRecords, wasRecovered };
 }
 
 function newEpoch(

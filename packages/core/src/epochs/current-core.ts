@@ -11,9 +11,8 @@ import type { ChangeRecord, Result, StorePosition } from '../gen/cosigner/cosign
 import { CosignerCore } from '../signing/core.js';
 import { type Epoch, NO_EPOCH } from '../signing/epoch.js';
 import { OwnPosition } from '../signing/fence/own-position.js';
-import { type Lives, lifeOf } from '../signing/resets/chain-lives.js';
+import { type ResetsByChain, resetNumberOf } from '../signing/resets/chain-resets.js';
 import { storedRecords } from '../signing/storage/chain-record.js';
-import { livesRecords } from '../signing/storage/lives-record.js';
 import {
   changeRecord,
   epochRecord,
@@ -22,6 +21,7 @@ import {
   peerStoreRecord,
   type RestoredStore,
 } from '../signing/storage/records.js';
+import { resetsRecords } from '../signing/storage/resets-record.js';
 import type { Connection, CoreDeps, KeyShareSet } from '../signing/types.js';
 import { atEpoch, atNoEpoch } from './begun-store.js';
 import type { NextEpoch } from './ceremony/ceremony-deps.js';
@@ -30,7 +30,7 @@ import type { EpochedOptions, EpochedStatus } from './epoched-types.js';
 import type { KeyShareSets } from './key-share-sets.js';
 import { noShares } from './no-epoch.js';
 import type { PendingRequests } from './pending-requests.js';
-import { isEndOf } from './proofs/epoch-end.js';
+import { isEndOf } from './proofs/known-holders.js';
 import type { Writes } from './writes.js';
 
 export interface CurrentCoreComponents {
@@ -46,7 +46,7 @@ export class CurrentCore {
   readonly #deps: CoreDeps;
   readonly #components: CurrentCoreComponents;
   readonly #position: OwnPosition;
-  readonly #livesAtStart: Lives | undefined;
+  readonly #resetsAtStart: ResetsByChain | undefined;
   /** What {@link remember} was told while there was no core, by chain. */
   readonly #remembered = new Map<string, MarkRecord>();
   /** The state that is on disk. While there is a core, the core knows its own part better. */
@@ -63,7 +63,7 @@ export class CurrentCore {
     this.#components = components;
     this.#position = new OwnPosition(deps);
     this.#restored = restored;
-    this.#livesAtStart = restored.lives;
+    this.#resetsAtStart = restored.resets;
     this.#epoch = restored.epoch;
     if (this.#epoch.number > 0) {
       if (this.shareSet === undefined) throw new Error(noShares(this.#epoch, options.shareSets));
@@ -102,8 +102,8 @@ export class CurrentCore {
   }
 
   /** Of the chains that were reset. They change only when an epoch begins. */
-  get lives(): Lives | undefined {
-    return this.#restored.lives;
+  get resets(): ResetsByChain | undefined {
+    return this.#restored.resets;
   }
 
   /** The change for which the epoch is closed; empty: it is open. */
@@ -125,12 +125,12 @@ export class CurrentCore {
   }
 
   /**
-   * As {@link CosignerCore.remember}, for the life that the chain had at the start. A later life must not be
+   * As {@link CosignerCore.remember}, for the reset number that the chain had at the start. A later reset number must not be
    * held up by it. Between two epochs, it waits for the next core.
    */
   remember(signed: MarkRecord): boolean {
     const { chainId } = signed;
-    if (lifeOf(this, chainId) !== lifeOf({ lives: this.#livesAtStart }, chainId)) return true;
+    if (resetNumberOf(this, chainId) !== resetNumberOf({ resets: this.#resetsAtStart }, chainId)) return true;
     if (this.#core !== undefined) return this.#core.remember(signed);
     this.#remembered.set(chainId, signed);
     return true;
@@ -150,7 +150,7 @@ export class CurrentCore {
     const records = [
       changeRecord(record),
       epochRecord(shareSet.epoch, begunMs, wasRecovered),
-      ...livesRecords(next.lives),
+      ...resetsRecords(next.resets),
       ...marks.map(markRecord),
       ...storedRecords(chainRecords),
       ...[...peerStores].map(([peer, store]) => peerStoreRecord(peer, store)),

@@ -4,15 +4,16 @@
  * core.
  */
 
+import { isProblem } from '@quorumsign/base';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Ceremony as CeremonyMessage, ChangeRecord, EpochChange } from '../gen/cosigner/cosigner.js';
 import type { CosignerCore } from '../signing/core.js';
 import { isSameEpoch } from '../signing/epoch.js';
-import { droppedFor, PeerInputError } from '../signing/errors.js';
+import { droppedFor } from '../signing/errors.js';
 import { fencedMessage } from '../signing/fence/own-store.js';
 import { notServed, type Order, type OrderOutcome } from '../signing/holds/orders.js';
-import type { Testimony } from '../signing/readings/witnesses.js';
-import { lifeOf, withoutResets } from '../signing/resets/chain-lives.js';
+import type { LiveReadings } from '../signing/readings/height-readings.js';
+import { resetNumberOf, withoutResets } from '../signing/resets/chain-resets.js';
 import { changeRecord, dumpRecords, type RestoredStore } from '../signing/storage/records.js';
 import type {
   Connection,
@@ -194,12 +195,12 @@ export class EpochedCore {
 
   /** An endpoint shows a precommit. The caller has verified it with a key of the validator. */
   precommitSeen(signBytes: Uint8Array, signature: Uint8Array): void {
-    this.#core?.see((sight) => sight.precommitSeen(signBytes, signature));
+    this.#core?.precommitSeen(signBytes, signature);
   }
 
   /** The heights that the live endpoints of a chain show now. */
-  witnessed(chainId: string, testimony: Testimony): void {
-    this.#core?.see((sight) => sight.witnessed(chainId, testimony));
+  heightsSeen(chainId: string, liveReadings: LiveReadings): void {
+    this.#core?.heightsSeen(chainId, liveReadings);
   }
 
   /** See {@link CosignerCore.setListed}. */
@@ -218,17 +219,6 @@ export class EpochedCore {
     const settle = (outcome: OrderOutcome): void => this.#answer(() => answer(outcome));
     if (this.#core === undefined) settle(notServed(order.chainId));
     else this.#core.order(order, settle);
-  }
-
-  /**
-   * A short form of {@link order}.
-   *
-   * @param durable - called if t members store it
-   * @returns undefined when the members are asked, else why not
-   */
-  resume(floor: MarkRecord, durable: () => void): string | undefined {
-    if (this.#core === undefined) return NO_LEADER;
-    return this.#core.see((sight) => sight.resume(floor, () => this.#answer(durable)));
   }
 
   /**
@@ -393,9 +383,9 @@ export class EpochedCore {
     return shareSet && keyIn(shareSet, chainId);
   }
 
-  /** In which life of a chain this cosigner signs. */
-  lifeOf(chainId: string): number {
-    return lifeOf(this.#current, chainId);
+  /** The reset number under which this cosigner signs a chain. */
+  resetNumberOf(chainId: string): number {
+    return resetNumberOf(this.#current, chainId);
   }
 
   /** With hundreds of chains, a whole status holds up the votes for milliseconds. */
@@ -468,7 +458,7 @@ export class EpochedCore {
         shareSetNamed: (epochName) => this.#shareSets.named(epochName),
         marks: () => this.#core?.marks() ?? this.#current.state.marks,
         ceiling: (chainId) => this.#core?.ceiling(chainId),
-        lives: () => this.#current.lives,
+        resets: () => this.#current.resets,
         records: () => this.#current.state,
         results: () => this.#core?.results() ?? [],
         position: () => (this.#core === undefined ? this.#current.storePosition : this.#core.position),
@@ -540,7 +530,7 @@ export class EpochedCore {
       if (ceremony?.proposal !== undefined) this.#proposals.hear(peer, ceremony.proposal);
       else if (ceremony !== undefined) this.#ceremony.take(peer, ceremony);
     } catch (error) {
-      if (!(error instanceof PeerInputError)) throw error;
+      if (!isProblem(error, 'peer-input')) throw error;
       this.#deps.emit({ kind: 'event', event: { kind: 'bad-ceremony', peer, ...droppedFor(error) } });
     }
   }

@@ -5,10 +5,10 @@
  * A claim is only the sender's word. It decides who is connected. The fence decides who takes part.
  */
 
+import { isProblem } from '@quorumsign/base';
 import { equalBytes } from '@quorumsign/sign-state';
 import { StoreClaim, type StorePosition } from '../gen/cosigner/cosigner.js';
 import { bytesToHex, hexToBytes } from '../signing/bytes.js';
-import { PeerInputError } from '../signing/errors.js';
 import { believedTogether } from '../signing/fence/fence-rule.js';
 import { safetyMargin } from '../signing/safety-margin.js';
 import { decodeFromPeer } from '../signing/wire/peer-decoding.js';
@@ -90,7 +90,7 @@ function readClaim(claim: Uint8Array): StoreClaim | undefined {
     const read = decodeFromPeer(StoreClaim, claim);
     return read.store.length === 0 ? undefined : read;
   } catch (error) {
-    if (error instanceof PeerInputError) return undefined;
+    if (isProblem(error, 'peer-input')) return undefined;
     throw error;
   }
 }

@@ -11,9 +11,9 @@
  * given up the one before. It never gives up a share that it uses.
  */
 
+import { isProblem } from '@quorumsign/base';
 import { equalBytes } from '@quorumsign/sign-state';
 import type { KeyAnswer, KeyBegin, KeyReady } from '../gen/cosigner/key-generation.js';
-import { PeerInputError } from '../signing/errors.js';
 import { decodeAnswer, decodeQuestion, encodeAnswer, encodeQuestion } from './messages.js';
 import { decide } from './preparation.js';
 import { KeyRun } from './run.js';
@@ -87,7 +87,7 @@ export class KeyGeneration {
       const isKnown = look !== undefined && this.#run !== undefined && equalBytes(look.context, this.#run.plan.context);
       return encodeAnswer(isKnown ? (this.#run?.answer(peer) ?? {}) : {});
     } catch (error) {
-      if (!(error instanceof PeerInputError)) throw error;
+      if (!isProblem(error, 'peer-input')) throw error;
       return encodeAnswer({ problem: error.message });
     }
   }

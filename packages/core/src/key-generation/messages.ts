@@ -2,9 +2,8 @@
  * Encodes and decodes the questions and answers that cosigners exchange during a key generation.
  */
 
-import { FORMATS } from '@quorumsign/base';
+import { FORMATS, isProblem } from '@quorumsign/base';
 import { KeyAnswer, KeyQuestion } from '../gen/cosigner/key-generation.js';
-import { PeerInputError } from '../signing/errors.js';
 import { decodeVersioned } from '../signing/wire/peer-decoding.js';
 
 /** The byte `{`. All other questions between cosigners are JSON objects, so they begin with it. */
@@ -22,7 +21,7 @@ export function encodeQuestion(question: Partial<KeyQuestion>): Uint8Array {
   return KeyQuestion.encode({ prepare: undefined, begin: undefined, look: undefined, ...question, version }).finish();
 }
 
-/** @throws PeerInputError `NEWER_RELEASE`, `FRAME_MALFORMED` */
+/** @throws Problem `NEWER_RELEASE`, `FRAME_MALFORMED` */
 export function decodeQuestion(bytes: Uint8Array): KeyQuestion {
   return decodeVersioned(VERSIONED, KeyQuestion, bytes);
 }
@@ -40,9 +39,9 @@ export function decodeAnswer(bytes: Uint8Array): KeyAnswer {
     const answer = decodeVersioned(VERSIONED, KeyAnswer, bytes);
     return { ...answer, problem: answer.problem.slice(0, PROBLEM_CHARS_MAX) };
   } catch (error) {
-    if (!(error instanceof PeerInputError)) throw error;
+    if (!isProblem(error, 'peer-input')) throw error;
     return {
-      problem: error.detail.code === 'NEWER_RELEASE' ? error.message : 'its answer cannot be read',
+      problem: error.code === 'NEWER_RELEASE' ? error.message : 'its answer cannot be read',
       ready: undefined,
       progress: undefined,
     };

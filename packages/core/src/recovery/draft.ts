@@ -17,7 +17,7 @@ import { countedEpochs } from './known-epochs.js';
 import type { RecoveryDraft, RecoveryRefusal, RecoveryWarning } from './outcome.js';
 import { bystandersSuffice } from './outside.js';
 import { carriedHold } from './recovered-holds.js';
-import { inLastLife, signedBy, type Witness } from './recovered-marks.js';
+import { signedBy, underLastResetNumber, type Witness } from './recovered-marks.js';
 import type { KnownEpoch, RecoveryInput } from './types.js';
 
 export interface Choice {
@@ -64,7 +64,7 @@ export function draftOf(
     bystanders: here.filter((name) => !takers.includes(name)),
     chains: signedChains(from).map(({ chainId, holders }) => ({
       chainId,
-      signed: signedBy(inLastLife(witnesses.get(chainId) ?? [], from, input.answers))[0]?.mark.height,
+      signed: signedBy(underLastResetNumber(witnesses.get(chainId) ?? [], from, input.answers))[0]?.mark.height,
       isHeld:
         input.answers.held?.includes(chainId) ||
         carriedHold(witnesses.get(chainId) ?? [], carrying).hold !== 'recovery' ||

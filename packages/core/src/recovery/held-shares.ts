@@ -1,13 +1,11 @@
 /** Which shares the homes have in common, and which of them a recovery can use. */
 
 import { isNextKeyId, nextKeyId } from '@quorumsign/sign-state';
-import { bytesToHex } from '../signing/bytes.js';
+import { bytesToHex, NOTHING } from '../signing/bytes.js';
 import type { Epoch } from '../signing/epoch.js';
 import { distinct, grouped } from './lists.js';
 import type { HeldEpoch, PlannedShares, RecoveryDraft } from './outcome.js';
 import type { HomeKnowledge, KnownEpoch, KnownKey, KnownShares } from './types.js';
-
-const NOTHING = new Uint8Array();
 
 interface Holder {
   readonly home: HomeKnowledge;

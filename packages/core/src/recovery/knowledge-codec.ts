@@ -3,7 +3,7 @@
  * knowledge always gives the same bytes, because the name of a recovered epoch is a hash of them.
  */
 
-import { assertKnownVersion, FORMATS, type Origin, versionKey } from '@quorumsign/base';
+import { assertKnownVersion, FORMATS, type Origin, Problem, versionKey } from '@quorumsign/base';
 import {
   CHAIN_ID_BYTES_MAX,
   decodeMarkRecord,
@@ -15,11 +15,11 @@ import {
 } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { isMarkError } from '../signing/errors.js';
-import { LIVES_APART_MAX } from '../signing/resets/chain-lives.js';
+import { RESETS_APART_MAX } from '../signing/resets/chain-resets.js';
 import { FLOORS_MAX } from '../signing/storage/chain-record.js';
 import { DIGEST_DIGITS, INTENTS_MAX, SIGNED_MAX } from './known-chains.js';
 import { distinct } from './lists.js';
-import type { ChainStanding, HomeKnowledge } from './types.js';
+import type { HomeKnowledge, KnownRecord } from './types.js';
 
 /** A home needs about 1 KB for each chain, and 150 bytes more for each further folder with its share. */
 export const KNOWLEDGE_BYTES_MAX = 4 * 1024 * 1024;
@@ -31,16 +31,6 @@ const LIST_MAX = 256;
 const PRECOMMIT_CHARS_MAX = 1024;
 const INT64_MAX = 2n ** 63n - 1n;
 const UINT32_MAX = 2 ** 32 - 1;
-
-/** A peer has sent something that no home says. */
-export class KnowledgeError extends Error {
-  override readonly name = 'KnowledgeError';
-  readonly code = 'KNOWLEDGE_MALFORMED';
-
-  constructor(problem: string, options?: ErrorOptions) {
-    super(`KNOWLEDGE_MALFORMED: ${problem}`, options);
-  }
-}
 
 const toBase64 = (bytes: Uint8Array): string => btoa(String.fromCharCode(...bytes));
 const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), (each) => each.charCodeAt(0));
@@ -117,7 +107,7 @@ const intent = z.strictObject({
 const chain = z
   .strictObject({
     chainId,
-    life: z.int().min(1).max(UINT32_MAX).optional(),
+    resetNumber: z.int().min(1).max(UINT32_MAX).optional(),
     isResetSince: z.literal(true).optional(),
     floor: mark.optional(),
     signed: list(z.strictObject({ mark, signature: bytes(64).optional(), place: place.optional() }), SIGNED_MAX),
@@ -129,25 +119,25 @@ const chain = z
   .refine(({ chainId: id, floor }) => floor === undefined || (floor.chainId === id && isFloor(floor)))
   .refine(({ chainId: id, signed }) => signed.every((each) => each.mark.chainId === id));
 
-const life = z.int().min(0).max(UINT32_MAX);
+const resetNumber = z.int().min(0).max(UINT32_MAX);
 const signBytes = z.codec(z.base64().max(PRECOMMIT_CHARS_MAX), z.custom<Uint8Array>(), {
   decode: fromBase64,
   encode: toBase64,
 });
-const standing = z.strictObject({
+const knownRecord = z.strictObject({
   chainId,
-  life,
+  resetNumber,
   resetMs: z.int().min(0),
-  earlier: list(z.strictObject({ life, height }), LIVES_APART_MAX),
+  earlier: list(z.strictObject({ resetNumber, height }), RESETS_APART_MAX),
   hold: z.enum(['new', 'standby', 'operator', 'recovery']).optional(),
   number: z.int().min(0),
-  foreign: z.strictObject({ signBytes, signature: bytes(64) }).optional(),
+  provenVote: z.strictObject({ signBytes, signature: bytes(64) }).optional(),
   isEveryKey: z.literal(true).optional(),
-  withdrawn: list(whole(2n ** 64n - 1n), FLOORS_MAX).optional(),
+  correctedFloors: list(whole(2n ** 64n - 1n), FLOORS_MAX).optional(),
   isGone: z.literal(true).optional(),
   keys: list(bytes(32), 2).optional(),
 });
-const standings = list(standing, CHAINS_MAX).refine(isEachOnce((each: { chainId: string }) => each.chainId));
+const knownRecords = list(knownRecord, CHAINS_MAX).refine(isEachOnce((each: { chainId: string }) => each.chainId));
 
 const knowledge = z.strictObject({
   version: z.literal([1, FORMATS.homeKnowledge.version]),
@@ -158,53 +148,76 @@ const knowledge = z.strictObject({
   hasStore: z.boolean(),
   stores: list(store).refine((stores) => stores.filter(({ isCurrent }) => isCurrent).length <= 1),
   chains: list(chain, CHAINS_MAX).refine(isEachOnce((each: { chainId: string }) => each.chainId)),
-  standings: standings.optional(),
+  knownRecords: knownRecords.optional(),
 });
 
+/** Backups have these fields, and the name of a recovered epoch is a hash of them. So they keep their first spelling. */
+const SPELLINGS = [
+  ['resetNumber', 'life'],
+  ['provenVote', 'foreign'],
+  ['correctedFloors', 'withdrawn'],
+  ['knownRecords', 'standings'],
+] as const;
+const AS_STORED = new Map<string, string>(SPELLINGS);
+const AS_READ = new Map<string, string>(SPELLINGS.map(([read, stored]) => [stored, read]));
+/** No valid document is deeper, and a liar's must not exhaust the stack. */
+const DEPTH_MAX = 8;
+
+function respelled(value: unknown, spelling: ReadonlyMap<string, string>, depth = 0): unknown {
+  if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return value;
+  if (Array.isArray(value)) return value.map((each) => respelled(each, spelling, depth + 1));
+  const fields = Object.entries(value).map(([key, each]) => [
+    spelling.get(key) ?? key,
+    respelled(each, spelling, depth + 1),
+  ]);
+  return Object.fromEntries(fields);
+}
+
 /** As JSON, for a backup. */
-export function encodeStandings(all: readonly ChainStanding[]): unknown {
-  return z.encode(standings, all);
+export function encodeKnownRecords(all: readonly KnownRecord[]): unknown {
+  return respelled(z.encode(knownRecords, all), AS_STORED);
 }
 
 /** @returns undefined if they are malformed */
-export function decodeStandings(found: unknown): readonly ChainStanding[] | undefined {
-  return standings.safeParse(found).data;
+export function decodeKnownRecords(found: unknown): readonly KnownRecord[] | undefined {
+  return knownRecords.safeParse(respelled(found, AS_READ)).data;
 }
 
-/** @throws KnowledgeError if no other machine would take it */
+/** @throws Problem `KNOWLEDGE_MALFORMED` if no other machine would take it */
 export function encodeKnowledge(home: HomeKnowledge): Uint8Array {
-  const version = home.standings === undefined ? 1 : FORMATS.homeKnowledge.version;
+  const version = home.knownRecords === undefined ? 1 : FORMATS.homeKnowledge.version;
   const encoded = z.safeEncode(knowledge, { ...home, version });
   if (!encoded.success) throw malformed(encoded.error);
-  return withinLimit(new TextEncoder().encode(JSON.stringify(encoded.data)));
+  return withinLimit(new TextEncoder().encode(JSON.stringify(respelled(encoded.data, AS_STORED))));
 }
 
-/** @throws KnowledgeError, NewerFormatError */
+/** @throws Problem `KNOWLEDGE_MALFORMED`, `NEWER_RELEASE` */
 export function decodeKnowledge(encoded: Uint8Array, origin: Origin = 'what another home knows'): HomeKnowledge {
   let document: unknown;
   const limited = withinLimit(encoded);
   try {
     document = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(limited));
   } catch (cause) {
-    throw new KnowledgeError('it is not JSON in UTF-8', { cause });
+    throw new Problem('KNOWLEDGE_MALFORMED', 'it is not JSON in UTF-8', { cause });
   }
   assertKnownVersion('homeKnowledge', versionKey(document), origin);
   try {
-    const { version: _, ...home } = knowledge.parse(document);
+    const { version: _, ...home } = knowledge.parse(respelled(document, AS_READ));
     return home;
   } catch (cause) {
     if (cause instanceof z.ZodError) throw malformed(cause);
-    if (isMarkError(cause)) throw new KnowledgeError('one of its marks cannot be read', { cause });
+    if (isMarkError(cause)) throw new Problem('KNOWLEDGE_MALFORMED', 'one of its marks cannot be read', { cause });
     throw cause;
   }
 }
 
 function withinLimit(encoded: Uint8Array): Uint8Array {
   if (encoded.length <= KNOWLEDGE_BYTES_MAX) return encoded;
-  throw new KnowledgeError(`it has ${encoded.length} bytes, and the limit is ${KNOWLEDGE_BYTES_MAX}`);
+  throw new Problem('KNOWLEDGE_MALFORMED', `it has ${encoded.length} bytes, and the limit is ${KNOWLEDGE_BYTES_MAX}`);
 }
 
 /** Names only the field. Its value may be a liar's text. */
-function malformed(cause: z.ZodError): KnowledgeError {
-  return new KnowledgeError(`the field ${cause.issues[0]?.path.join('.') || 'at its top'} is not valid`, { cause });
+function malformed(cause: z.ZodError): Problem {
+  const field = cause.issues[0]?.path.join('.') || 'at its top';
+  return new Problem('KNOWLEDGE_MALFORMED', `the field ${field} is not valid`, { cause });
 }

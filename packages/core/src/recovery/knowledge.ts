@@ -3,10 +3,10 @@
 import { epochOf, nameChange } from '../epochs/planning/epoch-change.js';
 import { Admission, type EpochChange } from '../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../signing/bytes.js';
-import { resetBatches } from '../signing/resets/chain-lives.js';
+import { resetBatches } from '../signing/resets/chain-resets.js';
 import { knownChains } from './known-chains.js';
+import { knownRecordsOf } from './known-records.js';
 import { sortedBy } from './lists.js';
-import { standingsOf } from './standings.js';
 import type {
   ChangeUnderWay,
   HomeContents,
@@ -28,7 +28,7 @@ const ADMISSIONS = new Map<Admission, KnownStore['admission']>([
 /** Copies field by field, so that nothing else of a caller's objects gets to another machine. */
 export function knowledgeOf(contents: HomeContents, deps: KnowledgeDeps): HomeKnowledge {
   const { cluster, cosigner, shareSets, furtherChains, hasStore, stores } = contents;
-  const standings = standingsOf(contents);
+  const knownRecords = knownRecordsOf(contents);
   return {
     cluster,
     cosigner,
@@ -37,7 +37,7 @@ export function knowledgeOf(contents: HomeContents, deps: KnowledgeDeps): HomeKn
     hasStore,
     stores: stores.map((store) => knownStore(store, deps)).sort((a, b) => Number(b.isCurrent) - Number(a.isCurrent)),
     chains: knownChains(contents, deps),
-    ...(standings.length === 0 ? {} : { standings }),
+    ...(knownRecords.length === 0 ? {} : { knownRecords }),
   };
 }
 

@@ -13,7 +13,13 @@ import {
 } from '@quorumsign/sign-state';
 import { bytesToHex } from '../signing/bytes.js';
 import { loggedIn } from '../signing/replication/entry-data.js';
-import { FIRST_LIFE, LIVES_APART_MAX, lifeOf, marksByLife, sentLife } from '../signing/resets/chain-lives.js';
+import {
+  marksByResetNumber,
+  NEVER_RESET,
+  RESETS_APART_MAX,
+  resetNumberOf,
+  sentResetNumber,
+} from '../signing/resets/chain-resets.js';
 import type { RestoredStore } from '../signing/storage/records.js';
 import { distinct, grouped, sortedBy } from './lists.js';
 import type { ClaimedSignature, HomeContents, KnowledgeDeps, KnownChain, KnownIntent, KnownSigned } from './types.js';
@@ -41,17 +47,18 @@ interface Source {
  */
 export function knownChains(given: HomeContents, deps: KnowledgeDeps): KnownChain[] {
   const contents = { ...given, history: { ...given.history, signatures: sinceResets(given) } };
-  let chains = inCurrentLives(contents, deps);
-  const isUnproven = ({ life = 0, signed, intents }: KnownChain) => life > 0 && signed.length + intents.length === 0;
-  for (let back = 1; back <= LIVES_APART_MAX && chains.some(isUnproven); back++) {
+  let chains = underCurrentResets(contents, deps);
+  const isUnproven = ({ resetNumber = 0, signed, intents }: KnownChain) =>
+    resetNumber > 0 && signed.length + intents.length === 0;
+  for (let back = 1; back <= RESETS_APART_MAX && chains.some(isUnproven); back++) {
     const stores = contents.stores.map((store) =>
-      store.isCurrent ? { ...store, state: livesBack(store.state, back) } : store,
+      store.isCurrent ? { ...store, state: resetsBack(store.state, back) } : store,
     );
-    const earlier = inCurrentLives({ ...contents, stores }, deps);
+    const earlier = underCurrentResets({ ...contents, stores }, deps);
     chains = chains.map((chain) => {
-      const { life, signed = [], intents = [] } = earlier.find(({ chainId }) => chainId === chain.chainId) ?? {};
+      const { resetNumber, signed = [], intents = [] } = earlier.find(({ chainId }) => chainId === chain.chainId) ?? {};
       return isUnproven(chain) && signed.length > 0
-        ? { ...chain, life, signed, intents, isResetSince: true as const }
+        ? { ...chain, resetNumber, signed, intents, isResetSince: true as const }
         : chain;
     });
   }
@@ -66,45 +73,46 @@ export function knownChains(given: HomeContents, deps: KnowledgeDeps): KnownChai
 function sinceResets({ stores, history }: HomeContents): ClaimedSignature[] {
   const ofChains = grouped(history.signatures, ({ signBytes }) => tryParseSignBytes(signBytes)?.chainId ?? '');
   return [...ofChains].flatMap(([chainId, signatures]) => {
-    const resets = stores.map(({ state }) => state.lives?.get(chainId)?.resetMs ?? 0);
-    const sinceMs = Math.max(0, ...resets.filter((ms) => signatures.some(({ atMs = 0 }) => atMs > ms)));
+    const resetDates = stores.map(({ state }) => state.resets?.get(chainId)?.resetMs ?? 0);
+    const sinceMs = Math.max(0, ...resetDates.filter((ms) => signatures.some(({ atMs = 0 }) => atMs > ms)));
     return signatures.filter(({ atMs = sinceMs }) => atMs >= sinceMs);
   });
 }
 
 /** A store as if the last resets of each chain were taken back. */
-function livesBack(state: RestoredStore, back: number): RestoredStore {
-  const earlier = [...(state.lives ?? [])].map(([chainId, lives]) => {
-    const life = Math.max(0, lives.life - back);
-    return { chainId, lives: { ...lives, life }, mark: marksByLife(state, chainId).get(life) };
+function resetsBack(state: RestoredStore, back: number): RestoredStore {
+  const earlier = [...(state.resets ?? [])].map(([chainId, resets]) => {
+    const resetNumber = Math.max(0, resets.resetNumber - back);
+    return { chainId, resets: { ...resets, resetNumber }, mark: marksByResetNumber(state, chainId).get(resetNumber) };
   });
-  const lives = new Map(earlier.map((each) => [each.chainId, each.lives]));
-  return { ...state, lives, marks: earlier.flatMap(({ mark }) => mark ?? []) };
+  const resets = new Map(earlier.map((each) => [each.chainId, each.resets]));
+  return { ...state, resets, marks: earlier.flatMap(({ mark }) => mark ?? []) };
 }
 
-function inCurrentLives(contents: HomeContents, deps: KnowledgeDeps): KnownChain[] {
-  const logs = contents.stores.map((store) => ({ ...store, ...loggedIn(store.state.raft, store.state.lives) }));
+function underCurrentResets(contents: HomeContents, deps: KnowledgeDeps): KnownChain[] {
+  const logs = contents.stores.map((store) => ({ ...store, ...loggedIn(store.state.raft, store.state.resets) }));
   const current = logs.find(({ isCurrent }) => isCurrent)?.state;
   // What retired stores and the history know from before a reset is of a chain that has ended.
-  const lifeHere = (chainId: string): number => lifeOf(current ?? {}, chainId);
-  const isOfLife = (retired: RestoredStore, chainId: string): boolean => {
-    const { batches, resetMs } = current?.lives?.get(chainId) ?? FIRST_LIFE;
+  const resetNumberHere = (chainId: string): number => resetNumberOf(current ?? {}, chainId);
+  const isOfResetNumber = (retired: RestoredStore, chainId: string): boolean => {
+    const { batches, resetMs } = current?.resets?.get(chainId) ?? NEVER_RESET;
     // A pause of a stopped cosigner adds a batch too, but only a reset moves the date.
-    const isResetSince = batches > 0 && resetMs > (retired.lives?.get(chainId)?.resetMs ?? 0);
+    const isResetSince = batches > 0 && resetMs > (retired.resets?.get(chainId)?.resetMs ?? 0);
     const isCarried = current?.wasRecovered === true && !isResetSince;
-    return lifeHere(chainId) === 0 || (isCarried && lifeOf(retired, chainId) === lifeHere(chainId));
+    const here = resetNumberHere(chainId);
+    return here === 0 || (isCarried && resetNumberOf(retired, chainId) === here);
   };
   const sources: Source[] = logs.map(({ place, isCurrent, state, results }) => {
     // A floor does not count, because it may have been a typing mistake. But it may have taken the
     // place of a mark, in an earlier recovery. The store that was retired then still has that mark.
     const marks = state.marks.filter((mark) => !isFloor(mark)).map((mark) => ({ mark }));
     const all = [...marks, ...lastVerified(results, contents, deps)];
-    const signed = byChain(all.filter(({ mark }) => isCurrent || isOfLife(state, mark.chainId)));
+    const signed = byChain(all.filter(({ mark }) => isCurrent || isOfResetNumber(state, mark.chainId)));
     return { place: isCurrent ? undefined : place, isRetired: !isCurrent, signed };
   });
   const { place } = contents.history;
   const signatures = contents.history.signatures.filter(
-    ({ signBytes, life = 0 }) => life >= lifeHere(tryParseSignBytes(signBytes)?.chainId ?? ''),
+    ({ signBytes, resetNumber = 0 }) => resetNumber >= resetNumberHere(tryParseSignBytes(signBytes)?.chainId ?? ''),
   );
   sources.push({ place, isRetired: false, signed: byChain(lastVerified(signatures, contents, deps)) });
   const intended = grouped(
@@ -126,7 +134,7 @@ function inCurrentLives(contents: HomeContents, deps: KnowledgeDeps): KnownChain
       const budget = current?.heights.get(chainId);
       return {
         chainId,
-        life: sentLife(lifeHere(chainId)),
+        resetNumber: sentResetNumber(resetNumberHere(chainId)),
         floor: current?.marks.find((mark) => mark.chainId === chainId && isFloor(mark)),
         signed,
         intents: openIntents(intended.get(chainId) ?? [], signed, deps),

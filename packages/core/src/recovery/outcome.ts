@@ -3,7 +3,7 @@
 import type { Hrs, MarkRecord } from '@quorumsign/sign-state';
 import type { Epoch } from '../signing/epoch.js';
 import type { GateRefusal } from '../signing/holds/claims.js';
-import type { Lives } from '../signing/resets/chain-lives.js';
+import type { ResetsByChain } from '../signing/resets/chain-resets.js';
 import type { ChainRecords } from '../signing/storage/chain-record.js';
 import type { ClaimedSignature, KnownMember } from './types.js';
 
@@ -104,7 +104,7 @@ export interface RecoveryPlan extends RecoveryDraft {
   readonly otherMarks: readonly MarkRecord[];
   /** Of all chains, recovered or not. */
   readonly records?: ChainRecords | undefined;
-  readonly lives?: Lives | undefined;
+  readonly resets?: ResetsByChain | undefined;
   readonly shares: readonly PlannedShares[];
 }
 

@@ -9,10 +9,10 @@ import { Admission } from '../gen/cosigner/cosigner.js';
 import { NO_EPOCH } from '../signing/epoch.js';
 import { storedHandOver } from '../signing/holds/hand-over.js';
 import { pauseNumber } from '../signing/holds/hold-numbers.js';
-import { FIRST_LIFE } from '../signing/resets/chain-lives.js';
-import { type ChainRecord, NO_RECORD, recordInLife, storedRecord } from '../signing/storage/chain-record.js';
-import { livesRecord } from '../signing/storage/lives-record.js';
+import { NEVER_RESET } from '../signing/resets/chain-resets.js';
+import { type ChainRecord, NO_RECORD, recordUnder, storedRecord } from '../signing/storage/chain-record.js';
 import { heightBudgetRecord, markRecord, type RestoredStore } from '../signing/storage/records.js';
+import { resetsRecord } from '../signing/storage/resets-record.js';
 import type { CoreRecord } from '../signing/types.js';
 
 /** With any other entry, the next start would take the chain for a new one, or miss an upgrade. */
@@ -25,7 +25,7 @@ export interface StoppedPause {
   /** This member has given no share above it, and has seen no vote above it. */
   readonly mark: MarkRecord | undefined;
   /** The chain's reset number. Only marks of the same one can be compared. */
-  readonly life: number;
+  readonly resetNumber: number;
 }
 
 /** Why a home cannot be one of the t. */
@@ -48,19 +48,19 @@ export function pauseStopped(restored: RestoredStore, chainId: string, nowMs: nu
   if (!knowsItsVotes || epoch.number === NO_EPOCH.number) return { kind: 'refused', code: 'NOT_ADMITTED' };
   if (closedFor !== '') return { kind: 'refused', code: 'EPOCH_CLOSED' };
 
-  const lives = restored.lives?.get(chainId) ?? FIRST_LIFE;
-  const before = recordInLife(restored.chainRecords?.get(chainId) ?? UNRECORDED, lives.life);
+  const resets = restored.resets?.get(chainId) ?? NEVER_RESET;
+  const before = recordUnder(restored.chainRecords?.get(chainId) ?? UNRECORDED, resets.resetNumber);
   const number = pauseNumber(before.number, nowMs);
   const mark = restored.marks.find((each) => each.chainId === chainId);
   const budget = restored.heights.get(chainId);
   const records = [
     // Peers detect a restored disk by its lower batch count, so this offline write must not raise that
     // count. The fence subtracts the batches that are counted in this record.
-    livesRecord(chainId, { ...lives, batches: lives.batches + 1 }),
-    // A record of lives voids the chain's mark and its budget, so both are written again.
+    resetsRecord(chainId, { ...resets, batches: resets.batches + 1 }),
+    // A record of resets voids the chain's mark and its budget, so both are written again.
     ...(mark === undefined ? [] : [markRecord(mark)]),
     ...(budget === undefined ? [] : [heightBudgetRecord(chainId, budget)]),
     storedRecord(chainId, { ...before, hold: 'operator', number }),
   ];
-  return { kind: 'plan', records, mark: storedHandOver(restored, chainId), life: lives.life };
+  return { kind: 'plan', records, mark: storedHandOver(restored, chainId), resetNumber: resets.resetNumber };
 }

@@ -3,8 +3,9 @@
  * shares that it has. `docs/internals/recovery.md` has the argument.
  */
 
-import { chainOfKeyId, equalBytes } from '@quorumsign/sign-state';
-import type { Epoch } from '../signing/epoch.js';
+import { equalBytes } from '@quorumsign/sign-state';
+import { bytesToHex } from '../signing/bytes.js';
+import { type Epoch, recoveredEpoch } from '../signing/epoch.js';
 import { problemOfAnswers } from './attendance.js';
 import { type Choice, chooseShares, draftOf } from './draft.js';
 import { signedChains } from './held-shares.js';
@@ -12,12 +13,25 @@ import { currentStore } from './knowledge.js';
 import { encodeKnowledge } from './knowledge-codec.js';
 import { uncountedEpoch } from './known-epochs.js';
 import { distinct, sortedBy } from './lists.js';
-import type { PlannedChain, RecoveryDraft, RecoveryOutcome, RecoveryQuestion, RecoveryRefusal } from './outcome.js';
+import type {
+  PlannedChain,
+  RecoveryDraft,
+  RecoveryOutcome,
+  RecoveryPlan,
+  RecoveryQuestion,
+  RecoveryRefusal,
+} from './outcome.js';
 import { judgeOutside } from './outside.js';
 import { carriedChains } from './recovered-chains.js';
-import { epochAfter } from './recovered-epoch.js';
-import { inLastLife, markAfter, tooLow, type Witness, warningsOf, witnessesByChain } from './recovered-marks.js';
-import type { HomeKnowledge, RecoveryDeps, RecoveryInput } from './types.js';
+import {
+  markAfter,
+  tooLow,
+  underLastResetNumber,
+  type Witness,
+  warningsOf,
+  witnessesByChain,
+} from './recovered-marks.js';
+import type { HomeKnowledge, KnowledgeDeps, KnownEpoch, RecoveryDeps, RecoveryInput } from './types.js';
 
 /** What is settled before the heights count. */
 interface Settled extends Choice {
@@ -28,7 +42,7 @@ interface Settled extends Choice {
 /**
  * The same homes and answers give the same epoch, in any order and at any time.
  *
- * @throws KnowledgeError if a home cannot be encoded; RangeError without a home
+ * @throws Problem `KNOWLEDGE_MALFORMED` if a home cannot be encoded; RangeError without a home
  */
 export function planRecovery(given: RecoveryInput, deps: RecoveryDeps): RecoveryOutcome {
   if (given.homes.length === 0) throw new RangeError('a recovery cannot be planned without a home');
@@ -80,7 +94,7 @@ function planWith(input: RecoveryInput, settled: Settled, deps: RecoveryDeps): R
     const [height, drafted] = [answers.heights.get(chain.chainId), draft.chains[at]];
     if (height === undefined || drafted === undefined) throw new Error(`impossible: ${chain.chainId} has no height`);
     const known = witnesses.get(chain.chainId) ?? [];
-    const problem = tooLow(chain, height, inLastLife(known, from, answers), deps);
+    const problem = tooLow(chain, height, underLastResetNumber(known, from, answers), deps);
     if (problem !== undefined) return refused(problem);
     const { mark, served } = markAfter(chain, height, known, deps);
     // These go into the log, which must be the same in all stores.
@@ -119,9 +133,8 @@ function epochsThatEnd({ homes }: RecoveryInput, { from, counted }: Choice): Epo
 
 function problemOfHomes(homes: readonly HomeKnowledge[]): RecoveryRefusal | undefined {
   const expected = homes[0]?.cluster ?? '';
-  const foreign = homes.find(({ cluster }) => cluster !== expected);
-  if (foreign !== undefined)
-    return { kind: 'other-cluster', cosigner: foreign.cosigner, cluster: foreign.cluster, expected };
+  const other = homes.find(({ cluster }) => cluster !== expected);
+  if (other !== undefined) return { kind: 'other-cluster', cosigner: other.cosigner, cluster: other.cluster, expected };
   const twice = homes.find(({ cosigner }, at) => homes[at + 1]?.cosigner === cosigner);
   return twice && { kind: 'home-twice', cosigner: twice.cosigner };
 }
@@ -129,17 +142,42 @@ function problemOfHomes(homes: readonly HomeKnowledge[]): RecoveryRefusal | unde
 /** Operators give the heights of all their chains. They cannot know beforehand which are left out. */
 function unknownChain({ answers, homes }: RecoveryInput, draft: RecoveryDraft): RecoveryRefusal | undefined {
   const chainIds = draft.chains.map(({ chainId }) => chainId);
-  const others = homes.flatMap(({ chains }) => chains.map(({ chainId }) => chainId));
-  const isUnknown = (each: string): boolean => !chainIds.includes(each) && !others.includes(each);
-  // A backup also tells of chains that are left out, and have never signed.
-  const shared = homes
-    .flatMap(({ shareSets, furtherChains }) => [...shareSets.flatMap(({ chains }) => chains), ...furtherChains])
-    .map(({ chainId }) => chainOfKeyId(chainId));
-  const told = [...(answers.resetNumbers?.keys() ?? []), ...(answers.held ?? [])];
-  const chainId = [...answers.heights.keys(), ...told.filter((each) => !shared.includes(each))].find(isUnknown);
+  // A home tells of each chain of which it has a share or a vote.
+  const known = [...chainIds, ...homes.flatMap(({ chains }) => chains.map(({ chainId }) => chainId))];
+  const named = [...answers.heights.keys(), ...(answers.resetNumbers?.keys() ?? []), ...(answers.held ?? [])];
+  const chainId = named.find((each) => !known.includes(each));
   return chainId === undefined ? undefined : { kind: 'no-such-chain', chainId, chainIds };
 }
 
 function refused(refusal: RecoveryRefusal): RecoveryOutcome {
   return { kind: 'refused', refusal };
+}
+
+/** A liar must not use up the numbers of epochs. A refresh every day needs years for so many. */
+const NUMBERS_SKIPPED_MAX = 4096;
+
+type Terms = Pick<RecoveryPlan, 'cluster' | 'from' | 'gone' | 'restored' | 'chains'>;
+
+/**
+ * The recovered epoch is named by all that the homes have said. A home that has written a store says something else from
+ * then on, so no name is used twice. Machines that were told different things never meet. The
+ * number is above those of all known epochs, so that a later recovery can tell which is the latest.
+ */
+function epochAfter(
+  { homes, answers, nonce = '' }: RecoveryInput,
+  terms: Terms,
+  counted: readonly KnownEpoch[],
+  { sha256 }: KnowledgeDeps,
+): Epoch {
+  const said = homes.map((home) => bytesToHex(sha256(encodeKnowledge(home))));
+  said.push(...[...(answers.resetNumbers ?? [])].map(([chainId, resetNumber]) => `${chainId}=${resetNumber}`).sort());
+  said.push(...(answers.held ?? []).map((chainId) => `${chainId} is held`).sort());
+  const { name } = recoveredEpoch(terms.from, JSON.stringify(['pooled', textOf(terms), said, nonce]), sha256);
+  const latest = counted.reduce((most, { epoch }) => Math.max(most, epoch.number), terms.from.number);
+  return { number: Math.min(latest, terms.from.number + NUMBERS_SKIPPED_MAX) + 1, name };
+}
+
+function textOf({ cluster, chains, gone, restored }: Terms): string {
+  const heights = chains.map(({ chainId, height }) => `${chainId}=${height}`).sort();
+  return JSON.stringify([cluster, heights, gone, restored]);
 }

@@ -5,13 +5,13 @@
  */
 
 import { compareHrs, equalBytes, tryParseSignBytes } from '@quorumsign/sign-state';
+import { believed, lastEnded, openHold } from '../signing/holds/agreement.js';
 import type { Grant } from '../signing/holds/claims.js';
-import { believedWithdrawn } from '../signing/holds/floors.js';
-import { believed } from '../signing/holds/following.js';
+import { believedCorrected } from '../signing/holds/floors.js';
 import { released } from '../signing/holds/gate.js';
 import { type ChainRecord, NO_RECORD } from '../signing/storage/chain-record.js';
-import type { Carrying } from './recovered-lives.js';
 import type { Witness } from './recovered-marks.js';
+import type { Carrying } from './recovered-resets.js';
 import type { KnowledgeDeps } from './types.js';
 
 /** @returns `recovery` if nothing else holds the chain. Only a height ends that one */
@@ -19,32 +19,24 @@ export function carriedHold(
   witnesses: readonly Witness[],
   { margin, wallMs, isHeld }: Omit<Carrying, 'chainId'>,
 ): { readonly hold: 'standby' | 'operator' | 'recovery'; readonly number: number } {
-  const all = witnesses.flatMap(({ standing }) => standing ?? []);
+  const all = witnesses.flatMap(({ knownRecord }) => knownRecord ?? []);
+  const pauses = all.filter(({ hold }) => hold !== 'new' && hold !== 'recovery');
+  const open = openHold(pauses, margin, wallMs);
+  if (open !== undefined) return { hold: open.last.hold === 'operator' ? 'operator' : 'standby', number: open.number };
   const free = all.filter(({ hold }) => hold === undefined || hold === 'recovery');
-  const ended =
-    believed(
-      free.filter(({ hold }) => hold === undefined),
-      margin,
-    )?.number ?? 0;
-  const held = all.filter(({ hold, number }) => (hold === 'standby' || hold === 'operator') && number > ended);
-  const last = believed(held, 0);
-  if (last !== undefined) {
-    // A Byzantine home must not use up the numbers.
-    const number = Math.max(believed(held, margin)?.number ?? ended + 1, Math.min(last.number, Math.floor(wallMs)));
-    return { hold: last.hold === 'operator' ? 'operator' : 'standby', number };
-  }
   if (isHeld) return { hold: 'operator', number: (believed(free, margin)?.number ?? 0) + 1 };
-  const signing = witnesses.filter(({ standing, signed, floor }) =>
-    standing !== undefined && standing.hold !== 'new'
-      ? standing.hold === undefined
+  const signing = witnesses.filter(({ knownRecord, signed, floor }) =>
+    knownRecord !== undefined && knownRecord.hold !== 'new'
+      ? knownRecord.hold === undefined
       : (signed[0] ?? floor) !== undefined,
   );
-  if (signing.length <= margin && all.some(({ hold }) => hold === 'new')) return { hold: 'standby', number: ended + 1 };
+  if (signing.length <= margin && all.some(({ hold }) => hold === 'new'))
+    return { hold: 'standby', number: (lastEnded(all, margin) ?? 0) + 1 };
   return { hold: 'recovery', number: believed(free, margin)?.number ?? 0 };
 }
 
 export interface RecordCarrying extends Carrying, Pick<KnowledgeDeps, 'verify'> {
-  readonly life: number;
+  readonly resetNumber: number;
   /** Of the shares that are recovered. */
   readonly keys: readonly Uint8Array[];
   /** Of the operator's height; undefined: the chain has got none. */
@@ -52,17 +44,17 @@ export interface RecordCarrying extends Carrying, Pick<KnowledgeDeps, 'verify'> 
 }
 
 export function recoveredRecord(witnesses: readonly Witness[], carrying: RecordCarrying): ChainRecord {
-  const { life, margin, grant } = carrying;
-  const all = witnesses.flatMap(({ standing }) => standing ?? []);
+  const { resetNumber, margin, grant } = carrying;
+  const all = witnesses.flatMap(({ knownRecord }) => knownRecord ?? []);
   const { hold, number } = carriedHold(witnesses, carrying);
-  const withdrawn = all.map((each) => (each.life === life && each.withdrawn) || []);
+  const correctedFloors = all.map((each) => (each.resetNumber === resetNumber && each.correctedFloors) || []);
   const record: ChainRecord = {
     ...NO_RECORD,
     ...secondSigner(witnesses, carrying),
-    life,
+    resetNumber,
     hold,
     number,
-    withdrawn: believedWithdrawn(withdrawn, margin),
+    correctedFloors: believedCorrected(correctedFloors, margin),
     entry: all.some(({ isGone }) => isGone) ? 'gone' : 'unknown',
     keys: recordedKeys(witnesses, carrying),
   };
@@ -76,20 +68,20 @@ export function recoveredRecord(witnesses: readonly Witness[], carrying: RecordC
 function secondSigner(
   witnesses: readonly Witness[],
   { chainId, margin, keys, verify }: RecordCarrying,
-): Pick<ChainRecord, 'foreign' | 'isEveryKey'> {
-  const all = witnesses.flatMap(({ standing }) => standing ?? []);
-  const sure = all.map(({ life }) => life).sort((a, b) => b - a)[margin] ?? 0;
+): Pick<ChainRecord, 'provenVote' | 'isEveryKey'> {
+  const all = witnesses.flatMap(({ knownRecord }) => knownRecord ?? []);
+  const sure = all.map(({ resetNumber }) => resetNumber).sort((a, b) => b - a)[margin] ?? 0;
   const known = keys.length > 0 ? keys : witnesses.flatMap((each) => each.keys);
-  const proofs = all.flatMap(({ life, foreign, isEveryKey = false }) => {
-    const message = foreign && tryParseSignBytes(foreign.signBytes);
-    if (foreign === undefined || message?.chainId !== chainId || life < sure) return [];
-    const { signature } = foreign;
+  const proofs = all.flatMap(({ resetNumber, provenVote, isEveryKey = false }) => {
+    const message = provenVote && tryParseSignBytes(provenVote.signBytes);
+    if (provenVote === undefined || message?.chainId !== chainId || resetNumber < sure) return [];
+    const { signature } = provenVote;
     return known.some((key) => verify(key, message.bytes, signature))
-      ? { foreign: { message, signature }, isEveryKey }
+      ? { provenVote: { message, signature }, isEveryKey }
       : [];
   });
-  const [highest] = proofs.sort((a, b) => compareHrs(b.foreign.message, a.foreign.message));
-  return highest ?? { foreign: undefined, isEveryKey: false };
+  const [highest] = proofs.sort((a, b) => compareHrs(b.provenVote.message, a.provenVote.message));
+  return highest ?? { provenVote: undefined, isEveryKey: false };
 }
 
 /** The latest stores know best. Shares of a key that they have left behind are not used. */

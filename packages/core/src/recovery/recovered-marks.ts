@@ -13,14 +13,14 @@ import { BLOCK_MS_MIN } from '../signing/signer/height-budget.js';
 import type { SignedChain } from './held-shares.js';
 import { currentStore } from './knowledge.js';
 import { digestOf, STEPS_KEPT } from './known-chains.js';
+import { sharedKeys } from './known-records.js';
 import { distinct, grouped, sortedBy } from './lists.js';
 import type { PlannedChain, RecoveryRefusal, RecoveryWarning } from './outcome.js';
-import { sharedKeys } from './standings.js';
 import type {
-  ChainStanding,
   HomeKnowledge,
   KnownChain,
   KnownEpoch,
+  KnownRecord,
   KnownSigned,
   RecoveryAnswers,
   RecoveryDeps,
@@ -35,19 +35,19 @@ export interface Witness extends KnownChain {
   readonly cosigner: string;
   /** Number of the epoch of its current store. */
   readonly epoch: number;
-  readonly standing: ChainStanding | undefined;
+  readonly knownRecord: KnownRecord | undefined;
   /** The key that it knows for the chain, and then the next one. */
   readonly keys: readonly Uint8Array[];
 }
 
 export function witnessesByChain(homes: readonly HomeKnowledge[]): Map<string, Witness[]> {
   const all = homes.flatMap((home) => {
-    const standings = new Map(home.standings?.map((each) => [each.chainId, each]));
-    const unsigned = [...standings.keys()].map((chainId): KnownChain => ({ chainId, signed: [], intents: [] }));
+    const knownRecords = new Map(home.knownRecords?.map((each) => [each.chainId, each]));
+    const unsigned = [...knownRecords.keys()].map((chainId): KnownChain => ({ chainId, signed: [], intents: [] }));
     return distinct([...home.chains, ...unsigned], ({ chainId }) => chainId).map((chain) => {
-      const standing = standings.get(chain.chainId);
-      const keys = standing?.keys ?? sharedKeys(home.shareSets, chain.chainId);
-      return { ...chain, cosigner: home.cosigner, epoch: currentStore(home)?.epoch.number ?? 0, standing, keys };
+      const knownRecord = knownRecords.get(chain.chainId);
+      const keys = knownRecord?.keys ?? sharedKeys(home.shareSets, chain.chainId);
+      return { ...chain, cosigner: home.cosigner, epoch: currentStore(home)?.epoch.number ?? 0, knownRecord, keys };
     });
   });
   return grouped(all, ({ chainId }) => chainId);
@@ -62,7 +62,7 @@ export function witnessesByChain(homes: readonly HomeKnowledge[]): Map<string, W
  *
  * @param of - the epoch of the shares
  */
-export function inLastLife(
+export function underLastResetNumber(
   witnesses: readonly Witness[],
   { threshold, members }: KnownEpoch,
   { beganAgain = [] }: Pick<RecoveryAnswers, 'beganAgain'>,
@@ -70,7 +70,9 @@ export function inLastLife(
   return witnesses.filter((each) => {
     const reset = wasResetAfter(each, witnesses);
     if (reset.length > 0 && beganAgain.includes(each.chainId)) return false;
-    const isSigned = reset.some(({ life = 0, signed }) => life > (each.life ?? 0) && signed.length > 0);
+    const isSigned = reset.some(
+      ({ resetNumber = 0, signed }) => resetNumber > (each.resetNumber ?? 0) && signed.length > 0,
+    );
     return !(isSigned && reset.length > safetyMargin(threshold, members.length));
   });
 }
@@ -80,9 +82,9 @@ export function inLastLife(
  * the number of a store that has stayed in an earlier epoch says nothing.
  */
 function wasResetAfter(witness: Witness, all: readonly Witness[]): Witness[] {
-  const { life: own = 0 } = witness;
+  const { resetNumber: own = 0 } = witness;
   return all.filter(
-    ({ life = 0, isResetSince, epoch }) => life + (isResetSince ? 1 : 0) > own && epoch >= witness.epoch,
+    ({ resetNumber = 0, isResetSince, epoch }) => resetNumber + (isResetSince ? 1 : 0) > own && epoch >= witness.epoch,
   );
 }
 

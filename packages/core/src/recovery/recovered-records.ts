@@ -1,16 +1,15 @@
 /** What one cosigner writes for a plan: a folder of shares, and then a store. */
 
+import { NOTHING } from '../signing/bytes.js';
 import type { Epoch } from '../signing/epoch.js';
 import { encodeSnapshotData } from '../signing/replication/entry-data.js';
-import { lifeOf, sentLife } from '../signing/resets/chain-lives.js';
+import { resetNumberOf, sentResetNumber } from '../signing/resets/chain-resets.js';
 import { storedRecords } from '../signing/storage/chain-record.js';
-import { livesRecords } from '../signing/storage/lives-record.js';
 import { dumpRecords, markRecord, recoveredStoreRecords } from '../signing/storage/records.js';
 import { foldRecords } from '../signing/storage/replay.js';
+import { resetsRecords } from '../signing/storage/resets-record.js';
 import type { CoreRecord } from '../signing/types.js';
 import type { PlannedShares, RecoveryPlan } from './outcome.js';
-
-const NOTHING = new Uint8Array();
 
 export interface RecoveredHome {
   /** To be on disk before the store. A further recovery reads `restored` there. */
@@ -30,7 +29,7 @@ export function recoveredRecords(plan: RecoveryPlan, cosigner: string): Recovere
   const marks = [...plan.otherMarks, ...plan.chains.map(({ mark }) => mark)];
   const records = [
     ...recoveredStoreRecords([], epoch, gone),
-    ...livesRecords(plan.lives),
+    ...resetsRecords(plan.resets),
     ...marks.map(markRecord),
     ...storedRecords(plan.records),
   ];
@@ -49,7 +48,7 @@ function begun(records: readonly CoreRecord[], { chains, timeMs }: RecoveryPlan)
   const results = chains.flatMap(({ chainId, served }) =>
     served.map((each) => ({
       ...each,
-      life: sentLife(lifeOf(store, chainId)),
+      life: sentResetNumber(resetNumberOf(store, chainId)),
       extensionHash: NOTHING,
       extensionSignature: NOTHING,
     })),

@@ -1,7 +1,7 @@
 /**
  * Tells whether a chain that goes on is the one whose votes a reset would forget. Sign bytes name no
- * life, and a member that has missed a reset sees the others' votes on the new chain. But within one
- * life, a lower height comes earlier. So a later date at a lower height shows another life.
+ * reset number, and a member that has missed a reset sees the others' votes on the new chain. But within one
+ * reset number, a lower height comes earlier. So a later date at a lower height shows another reset number.
  */
 
 import type { Hrs } from '@quorumsign/sign-state';
@@ -26,14 +26,14 @@ export interface ResetEvidence {
   readonly header?: DatedHeight | undefined;
 }
 
-/** The highest height that a store knows in its life, and the latest date that it has for the chain. */
+/** The highest height that a store knows under its reset number, and the latest date that it has for the chain. */
 export interface LastKnown extends DatedHeight {
   /** Otherwise it is a floor, which the chain may have reached only later. */
   readonly isVote: boolean;
 }
 
-/** @returns the highest vote that is shown, unless the chain is in another life than the store */
-export function voteOfThisLife(shown: ResetEvidence, last: LastKnown): Hrs | undefined {
+/** @returns the highest vote that is shown, unless the chain has another reset number than the store */
+export function voteSinceReset(shown: ResetEvidence, last: LastKnown): Hrs | undefined {
   const { votes, header, farAbove = last.height } = shown;
   const dated = header !== undefined && last.isVote ? [...votes, header] : votes;
   const isLater = ({ height, timeMs }: DatedHeight): boolean =>

@@ -7,8 +7,8 @@
 import type { Grant } from '../signing/holds/claims.js';
 import { judgeEntry } from '../signing/holds/entries.js';
 import { released } from '../signing/holds/gate.js';
-import { lifeOf } from '../signing/resets/chain-lives.js';
-import { type ChainRecord, recordInLife } from '../signing/storage/chain-record.js';
+import { resetNumberOf } from '../signing/resets/chain-resets.js';
+import { type ChainRecord, recordUnder } from '../signing/storage/chain-record.js';
 import type { RestoredStore } from '../signing/storage/records.js';
 
 export interface BeforeReset {
@@ -25,20 +25,20 @@ export function recordAtReset(known: RestoredStore, before: BeforeReset, grant: 
   const stored = known.chainRecords?.get(chainId);
   const isSettled = stored !== undefined && (stored.number > 0 || (stored.hold === undefined && !standBy));
   if (isSettled) return stored.hold === undefined ? undefined : stored;
-  const life = lifeOf(known, chainId);
-  const own = stored && recordInLife({ ...stored, isUntried: stored.isUntried && !isLogged }, life);
+  const resetNumber = resetNumberOf(known, chainId);
+  const own = stored && recordUnder({ ...stored, isUntried: stored.isUntried && !isLogged }, resetNumber);
   const isUpgrade = [...(known.chainRecords?.values() ?? [])].every(({ entry }) => entry === 'unknown');
   const hasSigned = hasMark || isLogged;
   const judged = judgeEntry(
     own,
     { standBy, keys: own?.keys ?? [], hasClaim: false, isGenerated: false },
-    { life, hasSigned, isUpgrade, wasRecovered: known.wasRecovered === true },
+    { resetNumber, hasSigned, isUpgrade, wasRecovered: known.wasRecovered === true },
   ).record;
   // The first start must still see an upgrade, for the other chains.
   const record: ChainRecord = isUpgrade ? { ...judged, entry: 'unknown' } : judged;
   if (record.number > 0) return record;
-  // Number 1 is the first stand-by. The floor is of another life, so it covers no second signer.
+  // Number 1 is the first stand-by. The floor is of another reset number, so it covers no second signer.
   return hasSigned && !record.isUntried
-    ? { ...released(record, grant, standBy ? 1 : 0), foreign: record.foreign, isEveryKey: record.isEveryKey }
+    ? { ...released(record, grant, standBy ? 1 : 0), provenVote: record.provenVote, isEveryKey: record.isEveryKey }
     : stored;
 }

@@ -1,12 +1,13 @@
 /**
  * Plans a `state reset`: a chain has begun again under the same id, so the store goes on to the
- * next life of that chain (ADR 25). The plan is one batch for the existing store. Everything else
- * in the store stays, and so does the mark of the life that it leaves.
+ * next reset number of that chain (ADR 25). The plan is one batch for the existing store. Everything else
+ * in the store stays, and so does the mark of the reset number that it leaves.
  *
- * The command may be repeated, after a kill or by a script. The operator names the life to go to,
+ * The command may be repeated, after a kill or by a script. The operator names the reset number to go to,
  * so a store that is there already stays in it.
  */
 
+import { isProblem } from '@quorumsign/base';
 import {
   compareHrs,
   floorMark,
@@ -16,29 +17,28 @@ import {
   tryParseSignBytes,
 } from '@quorumsign/sign-state';
 import { ClosingContent } from '../gen/cosigner/cosigner.js';
-import { PeerInputError } from '../signing/errors.js';
 import type { GateRefusal } from '../signing/holds/claims.js';
 import { askGate } from '../signing/holds/gate.js';
 import { loggedIn } from '../signing/replication/entry-data.js';
-import { FIRST_LIFE, isNear, LIFE_MAX, marksByLife, othersOf } from '../signing/resets/chain-lives.js';
-import { bareUnless, readClosedLives } from '../signing/resets/closed-lives.js';
+import { isNear, marksByResetNumber, NEVER_RESET, othersOf, RESET_NUMBER_MAX } from '../signing/resets/chain-resets.js';
+import { bareUnless, readClosedResets } from '../signing/resets/closed-resets.js';
 import { afterMark, storedRecord } from '../signing/storage/chain-record.js';
-import { livesRecord } from '../signing/storage/lives-record.js';
 import { heightBudgetRecord, markRecord, type RestoredStore } from '../signing/storage/records.js';
+import { resetsRecord } from '../signing/storage/resets-record.js';
 import type { CoreRecord } from '../signing/types.js';
 import { decodeFromPeer } from '../signing/wire/peer-decoding.js';
-import { type LastKnown, type ResetEvidence, voteOfThisLife } from './reset-evidence.js';
+import { type LastKnown, type ResetEvidence, voteSinceReset } from './reset-evidence.js';
 import { recordAtReset } from './reset-record.js';
 
 /** What the operator says. */
 export interface ResetClaim {
   readonly chainId: string;
-  /** Nothing up to this height is signed in the new life. 0 takes a mistyped floor back. */
+  /** Nothing up to this height is signed under the new reset number. 0 takes a mistyped floor back. */
   readonly floor: bigint | undefined;
-  /** The floor of the configuration. It is of the life that ends. */
+  /** The floor of the configuration. It is of the old reset number. */
   readonly configuredFloor?: bigint | undefined;
-  /** The life to go to. Operators know it as the reset number. */
-  readonly life: number;
+  /** The reset number to go to. */
+  readonly resetNumber: number;
   /** The chain's entry has `standBy`. */
   readonly standBy?: boolean | undefined;
   /** The floor once more, if it is right although the endpoints are far below it. */
@@ -53,24 +53,24 @@ export interface ResetPlan {
   readonly kind: 'plan';
   /** To be appended as one batch. */
   readonly records: readonly CoreRecord[];
-  /** The life in which the store was, and the one in which it is afterwards. They may be the same. */
+  /** The store's reset number before, and afterwards. They may be the same. */
   readonly from: number;
-  readonly life: number;
+  readonly resetNumber: number;
   /** When the chain was last reset here, ms since 1970; 0: never. */
   readonly earlierMs: number;
-  /** The highest height that was signed in the life that ends, as far as this store knows. */
+  /** The highest height that was signed under the old reset number, as far as this store knows. */
   readonly forgets: bigint | undefined;
   /** The mark with which the store goes on. */
   readonly mark: MarkRecord | undefined;
-  /** The chain may have been signed in that life. */
+  /** The chain may have been signed under that reset number. */
   readonly isUsed?: boolean;
 }
 
 export type ResetRefusal =
-  /** The store may have dropped the mark of that life. */
-  | { readonly code: 'TOO_FAR'; readonly from: number; readonly life: number }
-  /** The chain was signed in the current life, so the reset to it was no lone mistake. */
-  | { readonly code: 'SIGNED_SINCE'; readonly from: number; readonly life: number; readonly height: bigint }
+  /** The store may have dropped the mark of that reset number. */
+  | { readonly code: 'TOO_FAR'; readonly from: number; readonly resetNumber: number }
+  /** The chain was signed under the current reset number, so the reset to it was no lone mistake. */
+  | { readonly code: 'SIGNED_SINCE'; readonly from: number; readonly resetNumber: number; readonly height: bigint }
   /** The chain makes blocks, and has a vote at `shown`. The store would forget those up to `height`. */
   | { readonly code: 'CHAIN_GOES_ON'; readonly from: number; readonly shown: bigint; readonly height: bigint }
   /**
@@ -83,39 +83,39 @@ export type ResetRefusal =
 export type ResetVerdict = ResetPlan | { readonly kind: 'refused'; readonly refusal: ResetRefusal };
 
 export function planReset(known: RestoredStore, claim: ResetClaim, shown?: ResetEvidence): ResetVerdict {
-  const { chainId, life, configuredFloor = 0n, nowMs } = claim;
-  const before = known.lives?.get(chainId) ?? FIRST_LIFE;
-  const from = before.life;
-  const marks = marksByLife(known, chainId);
+  const { chainId, resetNumber, configuredFloor = 0n, nowMs } = claim;
+  const before = known.resets?.get(chainId) ?? NEVER_RESET;
+  const from = before.resetNumber;
+  const marks = marksByResetNumber(known, chainId);
   const own = marks.get(from);
-  // This floor hides no vote of its own life. So a repeated command may correct a typing mistake in it.
+  // This floor hides no vote of its own reset number. So a repeated command may correct a typing mistake in it.
   const isOwnFloor = own !== undefined && isFloor(own) && own.height === before.floor;
   if (isOwnFloor) marks.delete(from);
   // A command without a floor corrects nothing.
-  const given = claim.floor ?? (isOwnFloor && life === from ? before.floor : undefined);
-  const floor = given ?? 0n;
+  const floor = claim.floor ?? (isOwnFloor && resetNumber === from ? before.floor : 0n);
   const logged = loggedVotes(known, chainId);
   const signed = highest([own === undefined || isFloor(own) ? undefined : own, ...logged])?.height;
-  if (!isNear(from, life) || life > LIFE_MAX) return refused({ code: 'TOO_FAR', from, life });
-  if (life < from && signed !== undefined) return refused({ code: 'SIGNED_SINCE', from, life, height: signed });
+  if (!isNear(from, resetNumber) || resetNumber > RESET_NUMBER_MAX)
+    return refused({ code: 'TOO_FAR', from, resetNumber });
+  if (resetNumber < from && signed !== undefined)
+    return refused({ code: 'SIGNED_SINCE', from, resetNumber, height: signed });
 
-  const kept = marks.get(life) ?? inClosings(known, chainId, life);
-  const stays = (life === from ? given : claim.floor) ?? 0n;
-  const last = life === from ? undefined : lastKnown(marks.get(from), logged);
+  const kept = marks.get(resetNumber) ?? inClosings(known, chainId, resetNumber);
+  const last = resetNumber === from ? undefined : lastKnown(marks.get(from), logged);
   const atStake = last?.height === claim.forgets ? undefined : last;
   const isHiding = atStake !== undefined && logged.length === 0 && mayHideVotes(known, claim, from);
-  if (isHiding && stays < atStake.height) return refused({ code: 'HIDDEN_VOTES', from, height: atStake.height });
+  if (isHiding && floor < atStake.height) return refused({ code: 'HIDDEN_VOTES', from, height: atStake.height });
   // A reset claims that the chain which runs has no vote above the floor.
   // So does a correction, because the last reset may have passed only by its floor.
-  const lowered = isOwnFloor && life >= from && stays < own.height ? lastKnown(own, []) : undefined;
-  const dropped = (life > from ? last : undefined) ?? lowered;
+  const lowered = isOwnFloor && resetNumber >= from && floor < own.height ? lastKnown(own, []) : undefined;
+  const dropped = (resetNumber > from ? last : undefined) ?? lowered;
   const isOverruled = dropped?.height === claim.forgets;
-  const vote = shown && dropped && !isOverruled ? voteOfThisLife(shown, dropped) : undefined;
+  const vote = shown && dropped && !isOverruled ? voteSinceReset(shown, dropped) : undefined;
   const verdict = askGate(
     {
       chainId,
       by: 'operator',
-      floor: stays === 0n ? undefined : floorMark(stays, chainId, nowMs),
+      floor: floor === 0n ? undefined : floorMark(floor, chainId, nowMs),
       accepts: claim.accepts,
     },
     { own: { mark: kept }, signed: vote, chain: claim.floor === undefined ? undefined : shown },
@@ -127,33 +127,36 @@ export function planReset(known: RestoredStore, claim: ResetClaim, shown?: Reset
       : refused({ code: 'FLOOR_REFUSED', refusal });
   }
   const mark = verdict.floor;
-  // A start ignores the file's floor only up to the marks of earlier lives.
-  const isCovered = [...othersOf(marks, life)].some(([of, { height }]) => of < life && height >= configuredFloor);
-  if (life > from && configuredFloor > floor && !isCovered) marks.set(from, floorMark(configuredFloor, chainId, nowMs));
+  // A start ignores the file's floor only up to the marks of earlier reset numbers.
+  const isCovered = [...othersOf(marks, resetNumber)].some(
+    ([of, { height }]) => of < resetNumber && height >= configuredFloor,
+  );
+  if (resetNumber > from && configuredFloor > floor && !isCovered)
+    marks.set(from, floorMark(configuredFloor, chainId, nowMs));
   const facts = { chainId, standBy: claim.standBy === true, hasMark: own !== undefined, isLogged: logged.length > 0 };
   const record = recordAtReset(known, facts, verdict);
-  const lives = {
-    life,
-    others: othersOf(marks, life),
-    resetMs: life === from ? before.resetMs : nowMs,
-    floor: kept === undefined && !isHiding ? stays : 0n,
+  const resets = {
+    resetNumber,
+    others: othersOf(marks, resetNumber),
+    resetMs: resetNumber === from ? before.resetMs : nowMs,
+    floor: kept === undefined && !isHiding ? floor : 0n,
     batches: before.batches + 1,
   };
-  const budget = life === from && signed !== undefined ? known.heights.get(chainId) : undefined;
+  const budget = resetNumber === from && signed !== undefined ? known.heights.get(chainId) : undefined;
   const records = [
-    livesRecord(chainId, lives),
+    resetsRecord(chainId, resets),
     ...(mark === undefined ? [] : [markRecord(mark)]),
     ...(record === undefined ? [] : [storedRecord(chainId, mark === kept ? record : afterMark(record))]),
     ...(budget === undefined ? [] : [heightBudgetRecord(chainId, budget)]),
   ];
-  const forgets = life === from ? undefined : signed;
-  const isUsed = kept !== undefined || (life === from && signed !== undefined);
-  return { kind: 'plan', records, from, life, earlierMs: before.resetMs, forgets, mark, isUsed };
+  const forgets = resetNumber === from ? undefined : signed;
+  const isUsed = kept !== undefined || (resetNumber === from && signed !== undefined);
+  return { kind: 'plan', records, from, resetNumber, earlierMs: before.resetMs, forgets, mark, isUsed };
 }
 
 /** A cosigner that was not needed for a signature has no mark there. So its log counts too. */
 function loggedVotes(known: RestoredStore, chainId: string): ParsedSignBytes[] {
-  const { intents, results } = loggedIn(known.raft, known.lives);
+  const { intents, results } = loggedIn(known.raft, known.resets);
   const logged = [...intents, ...results].flatMap(({ signBytes }) => tryParseSignBytes(signBytes) ?? []);
   return logged.filter((each) => each.chainId === chainId);
 }
@@ -174,21 +177,21 @@ function mayHideVotes(
   claim: ResetClaim,
   from: number,
 ): boolean {
-  if (claim.life > from) return wasRecovered === true && begunMs === 0;
+  if (claim.resetNumber > from) return wasRecovered === true && begunMs === 0;
   const record = chainRecords?.get(claim.chainId);
-  return wasRecovered === true || (record?.life === from && record.resumed !== undefined);
+  return wasRecovered === true || (record?.resetNumber === from && record.resumed !== undefined);
 }
 
 /**
- * The mark of a life in the closings with which the epoch began. If release 0.1.0 began the
+ * The mark of a reset number in the closings with which the epoch began. If release 0.1.0 began the
  * epoch with this store, it has kept the closings and has not read that mark.
  */
-function inClosings({ changes }: RestoredStore, chainId: string, life: number): MarkRecord | undefined {
+function inClosings({ changes }: RestoredStore, chainId: string, resetNumber: number): MarkRecord | undefined {
   const marks = (changes.start?.closings ?? []).map(({ content }) => {
     try {
-      return readClosedLives(decodeFromPeer(ClosingContent, content).lives).get(chainId)?.marks.get(life);
+      return readClosedResets(decodeFromPeer(ClosingContent, content).lives).get(chainId)?.marks.get(resetNumber);
     } catch (error) {
-      if (error instanceof PeerInputError) return undefined; // Only a liar's closing cannot be read.
+      if (isProblem(error, 'peer-input')) return undefined; // Only a liar's closing cannot be read.
       throw error;
     }
   });

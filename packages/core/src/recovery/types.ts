@@ -40,7 +40,7 @@ export interface KnownShares extends KnownEpoch {
 /** Bytes and a signature that nobody has verified yet. */
 export interface ClaimedSignature {
   /** The chain's reset number then; default 0. */
-  readonly life?: number | undefined;
+  readonly resetNumber?: number | undefined;
   /** When the history got it, ms since 1970. */
   readonly atMs?: number | undefined;
   readonly signBytes: Uint8Array;
@@ -64,19 +64,19 @@ export interface ReadStore {
   readonly state: RestoredStore;
 }
 
-/** What outlives a store of a chain's lives (`ChainLives`) and of its record (`ChainRecord`). */
-export interface ChainStanding {
+/** What outlives a store of a chain's resets (`ChainResets`) and of its record (`ChainRecord`). */
+export interface KnownRecord {
   readonly chainId: string;
-  readonly life: number;
+  readonly resetNumber: number;
   readonly resetMs: number;
-  /** The heights of the marks of earlier lives. */
-  readonly earlier: readonly { readonly life: number; readonly height: bigint }[];
+  /** The heights of the marks of earlier reset numbers. */
+  readonly earlier: readonly { readonly resetNumber: number; readonly height: bigint }[];
   /** Also `new` if the home knows nothing but an entry with `standBy`. */
   readonly hold?: Hold | undefined;
   readonly number: number;
-  readonly foreign?: Pick<ClaimedSignature, 'signBytes' | 'signature'> | undefined;
+  readonly provenVote?: Pick<ClaimedSignature, 'signBytes' | 'signature'> | undefined;
   readonly isEveryKey?: true | undefined;
-  readonly withdrawn?: readonly bigint[] | undefined;
+  readonly correctedFloors?: readonly bigint[] | undefined;
   /** The chain had no entry at the last load. */
   readonly isGone?: true | undefined;
   /** Undefined: those of the home's shares. */
@@ -96,7 +96,7 @@ export interface HomeContents {
   readonly stores: readonly ReadStore[];
   readonly history: { readonly place: string; readonly signatures: readonly ClaimedSignature[] };
   /** From the backup of which this home was restored. */
-  readonly backedUp?: readonly ChainStanding[] | undefined;
+  readonly backedUp?: readonly KnownRecord[] | undefined;
   /** The chains whose entries have `standBy`. */
   readonly standBy?: readonly string[] | undefined;
 }
@@ -144,7 +144,7 @@ export interface KnownIntent extends Hrs {
 export interface KnownChain {
   readonly chainId: string;
   /** The reset number under which `signed` was signed; undefined: 0. */
-  readonly life?: number | undefined;
+  readonly resetNumber?: number | undefined;
   /** The current store was reset after that, and knows of no vote since. */
   readonly isResetSince?: true | undefined;
   /** The current store's mark, if that is a floor. */
@@ -160,7 +160,7 @@ export interface KnownChain {
 export interface HomeKnowledge extends Omit<HomeContents, 'stores' | 'history' | 'backedUp' | 'standBy'> {
   readonly stores: readonly KnownStore[];
   readonly chains: readonly KnownChain[];
-  readonly standings?: readonly ChainStanding[] | undefined;
+  readonly knownRecords?: readonly KnownRecord[] | undefined;
 }
 
 /** What the operator says. The flags of `recover` are these answers. */

@@ -2,6 +2,8 @@
 
 import { equalBytes } from '@quorumsign/sign-state';
 
+export const NOTHING: Uint8Array<ArrayBuffer> = new Uint8Array();
+
 export function concat(...parts: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
   let at = 0;

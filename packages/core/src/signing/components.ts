@@ -1,5 +1,5 @@
 /**
- * Connects the roles of the core: signer, permission, replication, fence, coordinator and requests. Each
+ * Connects the roles of the core: signer, holds, replication, fence, coordinator and requests. Each
  * role builds its own components, in its own folder.
  */
 
@@ -22,7 +22,7 @@ import { ReplicatedLog } from './replication/replicated-log.js';
 import { ReplicatedState } from './replication/replicated-state.js';
 import type { SignStateReplicator } from './replication/sign-state-replicator.js';
 import { createRequests, type RequestComponents } from './requests/create-requests.js';
-import { type OwnLives, ownLives } from './resets/own-lives.js';
+import { type OwnResets, ownResets } from './resets/chain-resets.js';
 import { Signer } from './signer/signer.js';
 import { Batches } from './storage/batches.js';
 import type { RestoredCore } from './storage/records.js';
@@ -50,7 +50,7 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly idle: IdleWork;
   readonly batches: Batches;
   readonly outbox: Outbox;
-  readonly lives: OwnLives;
+  readonly resets: OwnResets;
   readonly view: ClusterView;
   readonly vitals: Vitals;
   readonly checkup: Checkup;
@@ -81,11 +81,11 @@ export function createComponents(
   const idle = new IdleWork(() => deps.monotonicMs());
   const batches = new Batches();
   const nowMs = (): number => deps.monotonicMs();
-  const lives = ownLives(restored.lives);
+  const resets = ownResets(restored.resets);
   const view: ClusterView = new ClusterView({
     options,
     chains,
-    lives,
+    resets,
     nowMs,
     isConnected,
     isHeld: (chainId) => holds.keeper.of(chainId) !== undefined,
@@ -95,7 +95,7 @@ export function createComponents(
   });
   const outbox = new Outbox(hexToBytes(options.epoch.name));
   const vitals: Vitals = new Vitals({ options, outbox, nowMs });
-  const common = { options, deps, self, own, outbox, lives, view, chains, chain, isConnection };
+  const common = { options, deps, self, own, outbox, resets, view, chains, chain, isConnection };
 
   const signer: Signer = new Signer(
     {
@@ -122,7 +122,7 @@ export function createComponents(
   const state = new ReplicatedState({
     parse,
     isOurs: (chainId) => chains.has(chainId),
-    life: (chainId) => lives.own(chainId),
+    resetNumber: (chainId) => resets.own(chainId),
     isPossible: (message) => heights.believes(message),
     verify,
     isValidEnd: (end) => options.isValidEnd?.(end) === true,
@@ -135,7 +135,7 @@ export function createComponents(
       raise: (mark) => holds.keeper.signed(mark),
       admitted,
       joined: () => {
-        for (const chainId of chains.keys()) holds.sight.review(chainId);
+        for (const chainId of chains.keys()) holds.readings.review(chainId);
       },
       wasReset: (peer, chainId) => coordinator.reports.wasReset(peer, chainId),
       ...common,
@@ -228,7 +228,7 @@ export function createComponents(
     idle,
     batches,
     outbox,
-    lives,
+    resets,
     view,
     vitals,
     checkup,

@@ -1,7 +1,7 @@
 /** Reads the state of a core, for operators and for snapshots of the store. */
 
 import type { Components } from './components.js';
-import { sentLife } from './resets/chain-lives.js';
+import { sentResetNumber } from './resets/chain-resets.js';
 import type { CoreStatus } from './status-types.js';
 import type { RestoredCore } from './storage/records.js';
 
@@ -10,9 +10,9 @@ export function restorableOf({
   signer: { marks, closing, heights },
   fence,
   ownStore,
-  lives,
+  resets,
   holds: { keeper },
-}: Pick<Components, 'log' | 'signer' | 'fence' | 'ownStore' | 'lives' | 'holds'>): RestoredCore {
+}: Pick<Components, 'log' | 'signer' | 'fence' | 'ownStore' | 'resets' | 'holds'>): RestoredCore {
   return {
     raft: log.restorable(),
     marks: marks.all(),
@@ -23,7 +23,7 @@ export function restorableOf({
     lost: ownStore.lost,
     closedFor: closing.change,
     heights: heights.all(),
-    ...(lives.all === undefined ? {} : { lives: lives.all }),
+    ...(resets.all === undefined ? {} : { resets: resets.all }),
     ...(keeper.all.size === 0 ? {} : { chainRecords: new Map(keeper.all) }),
   };
 }
@@ -37,12 +37,12 @@ export function statusOf(
     fence,
     ownStore,
     signs,
-    lives,
+    resets,
     view,
-    holds: { keeper, sight },
+    holds: { keeper, readings },
   }: Pick<
     Components,
-    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'view' | 'lives' | 'holds'
+    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'view' | 'resets' | 'holds'
   >,
   chainIds: readonly string[],
   connected: Iterable<string>,
@@ -66,12 +66,12 @@ export function statusOf(
       mark: signer.marks.durable(chainId),
       nonces,
       heightAlarm: signs.alarm(chainId),
-      life: sentLife(lives.own(chainId)),
+      resetNumber: sentResetNumber(resets.own(chainId)),
       mismatch: view.mismatch(chainId),
       leaderProblem: view.leaderProblem(log.leader, chainId),
       pause: keeper.of(chainId),
       ...(keeper.record(chainId).unsharedAbove && { hasReturned: true }),
-      seen: sight.sightings.highest(chainId),
+      seen: readings.shownVotes.highest(chainId),
     })),
   };
 }

@@ -18,7 +18,7 @@ import type { Order, OrderOutcome } from './holds/orders.js';
 import { Housekeeping } from './housekeeping.js';
 import { keysOf } from './keys/chain-keys.js';
 import { PeerFrames } from './peer-frames.js';
-import type { Testimony } from './readings/witnesses.js';
+import type { LiveReadings } from './readings/height-readings.js';
 import { encodeEnd } from './replication/entry-data.js';
 import type { VerifiedResult } from './replication/replicated-state.js';
 import { Strain } from './replication/strain.js';
@@ -40,13 +40,6 @@ import type {
 
 /** The next epoch reads them all before it signs. This leaves a whole round to each of 256 chains. */
 const RESULTS_CARRIED = 1536;
-
-interface SightInputs {
-  precommitSeen(signBytes: Uint8Array, signature: Uint8Array): void;
-  witnessed(chainId: string, testimony: Testimony): void;
-  /** @returns why not; undefined: the members are asked, and `stored` is called if t of them store it */
-  resume(floor: MarkRecord, stored?: () => void): string | undefined;
-}
 
 export class CosignerCore {
   readonly #options: CoreOptions;
@@ -148,12 +141,12 @@ export class CosignerCore {
     const { signer, coordinator, state, holds, announcements } = this.#components;
     if (before === undefined) {
       announcements.listChanged();
-      holds.sight.sightings.added(chain.chainId);
+      holds.readings.shownVotes.added(chain.chainId);
     }
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
     holds.loads.entry(chain, floor);
     if (before === undefined) holds.notes.added(chain.chainId);
-    holds.sight.review(chain.chainId);
+    holds.readings.review(chain.chainId);
     const isFree = holds.keeper.of(chain.chainId) === undefined;
     if (isFree && floor === undefined && before === undefined && chain.neverSigned === true)
       signer.addNeverSigned(chain.chainId);
@@ -208,7 +201,7 @@ export class CosignerCore {
 
   /** This core follows that of the epoch before. */
   inherit(before: CosignerCore): void {
-    this.#components.holds.sight.inherit(before.#components.holds.sight);
+    this.#components.holds.readings.inherit(before.#components.holds.readings);
   }
 
   /** This core gets no more input. Operators who wait for it are answered. */
@@ -228,26 +221,20 @@ export class CosignerCore {
     this.#step.end();
   }
 
-  /**
-   * An input that concerns what the chain shows.
-   *
-   * @param durable - called when everything that it has changed is on disk
-   */
-  see<T>(input: (sight: SightInputs) => T, durable?: () => void): T {
-    const { holds, passing } = this.#components;
-    const result = input({
-      precommitSeen: (signBytes, signature) => holds.sight.precommitSeen(signBytes, signature),
-      witnessed: (chainId, testimony) => {
-        holds.sight.witnessed(chainId, testimony);
-        this.#step.wake([chainId]);
-        holds.follow(chainId);
-        passing.missed(chainId, testimony.missed ?? [], this.#deps.monotonicMs());
-      },
-      resume: (floor, stored = () => {}) => holds.resume(floor, stored),
-    });
-    if (durable !== undefined) this.#components.batches.waiting.callbacks.push(durable);
+  /** An endpoint shows a precommit. The caller has verified it with a key of the validator. */
+  precommitSeen(signBytes: Uint8Array, signature: Uint8Array): void {
+    this.#components.holds.readings.precommitSeen(signBytes, signature);
     this.#step.end();
-    return result;
+  }
+
+  /** The heights that the live endpoints of a chain show now. */
+  heightsSeen(chainId: string, live: LiveReadings): void {
+    const { holds, passing } = this.#components;
+    holds.readings.heightsSeen(chainId, live);
+    this.#step.wake([chainId]);
+    holds.follow(chainId);
+    passing.missed(chainId, live.missed ?? [], this.#deps.monotonicMs());
+    this.#step.end();
   }
 
   /** Raw bytes, asked by a node of this cosigner; as {@link sign}. */

@@ -1,7 +1,7 @@
 /**
- * The errors of the core. Their class says whose fault they are.
+ * Whose fault an error in the core is.
  *
- * A `PeerInputError` is the fault of a peer: it sent something that cannot be read or believed. The
+ * A problem with the subject `peer-input` is the fault of a peer: it sent something that cannot be read or believed. The
  * core drops the rest of the frame, reports an event and goes on, because no frame may end an
  * honest cosigner. Every other error that an input of the core throws is a bug in this cosigner, or
  * its disk has lost data. It ends the process before it signs again.
@@ -9,78 +9,22 @@
  * Other packages throw errors of their own. This file says which of those a peer can cause.
  */
 
-import { checkVersion, type Format } from '@quorumsign/base';
+import { checkVersion, type Format, Problem, type ProblemCode } from '@quorumsign/base';
 import { FrostError, type FrostErrorDetail } from '@quorumsign/frost';
-import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
+import { SignStateError } from '@quorumsign/sign-state';
 import { RaftError, type RaftErrorCode } from 'raft-ts';
 
 /** A description may quote the peer, and goes to the log. */
 const PROBLEM_CHARS_MAX = 1000;
 
-/** Problems in a peer's input that need no data besides a description. */
-type ProblemCode =
-  /** Bytes that are not a protobuf message, or one with too many fields. */
-  | 'FRAME_MALFORMED'
-  /** A format version above that of this release. */
-  | 'NEWER_RELEASE'
-  /** A name of a node, an epoch or a change that is too long. */
-  | 'NAME_REFUSED'
-  /** A log entry of another kind or size than leaders append. */
-  | 'ENTRY_REFUSED'
-  /** A snapshot of the log that this cosigner could not read after a restart. */
-  | 'SNAPSHOT_REFUSED'
-  /** A Raft message that contradicts this log or another leader. */
-  | 'LOG_CONTRADICTED'
-  /** More entries than any honest leader's log has. */
-  | 'LOG_TOO_LONG'
-  /** A mark that cannot be read or contradicts itself. */
-  | 'MARK_REFUSED'
-  /** A ceremony state that no cosigner can have. */
-  | 'STATE_REFUSED'
-  /** A dealer's deal that does not verify. */
-  | 'DEAL_REFUSED'
-  /** A closing of an epoch that does not verify. */
-  | 'CLOSING_REFUSED'
-  /** A proposed change of epoch that no operator can have made. */
-  | 'PROPOSAL_REFUSED'
-  /** A proof that new members hold their shares does not prove it. */
-  | 'HOLDERS_REFUSED'
-  /** An agreement to end an epoch that does not verify. */
-  | 'AGREEMENT_REFUSED';
-
-export type PeerInputErrorDetail =
-  /** More requests, replies or messages of one kind than any honest peer puts into a frame. */
-  | { readonly code: 'FRAME_TOO_LONG'; readonly limit: number; readonly found: number }
-  | { readonly code: ProblemCode; readonly problem: string };
-
 /** A peer sent something that cannot be read or believed. */
-export class PeerInputError extends Error {
-  override readonly name = 'PeerInputError';
-  readonly detail: PeerInputErrorDetail;
-
-  constructor(detail: PeerInputErrorDetail, options?: ErrorOptions) {
-    super(`${detail.code}: ${describe(detail)}`, options);
-    this.detail = detail;
-  }
+export function badInput(code: ProblemCode, text: string, options?: ErrorOptions): Problem {
+  return new Problem(code, text.slice(0, PROBLEM_CHARS_MAX), { ...options, subject: 'peer-input' });
 }
 
 /** The code reached a state that must be impossible. */
-export class ImpossibleError extends Error {
-  override readonly name = 'ImpossibleError';
-
-  constructor(what: string) {
-    super(`impossible: ${what}`);
-  }
-}
-
-/** The records of this cosigner's store contradict each other. */
-export class StoreContentError extends Error {
-  override readonly name = 'StoreContentError';
-  readonly code = 'STORE_CONTENT';
-
-  constructor(expected: string, found: string, remedy = 'do not start this cosigner on this store') {
-    super(`STORE_CONTENT: expected ${expected}, found ${found}; ${remedy}`);
-  }
+export function impossible(what: string): Error {
+  return new Error(`impossible: ${what}`);
 }
 
 /** Whether one message of a lying peer can provoke an error of Raft. */
@@ -107,8 +51,6 @@ const RAFT_BY_PEERS: Readonly<Record<RaftErrorCode, boolean>> = {
   OPTIONS_INVALID: false,
   TICKET_UNKNOWN: false,
   COMPACT_UNAPPLIED: false,
-  ARGUMENT_INVALID: false,
-  RANDOM_INVALID: false,
 };
 
 /** Whether a peer's commitments, shares or deals can provoke an error of FROST. */
@@ -139,38 +81,32 @@ export function isFrostErrorByPeer(error: unknown): error is FrostError {
 }
 
 /** Whether the error is about sign bytes or a mark that cannot be read. */
-export function isMarkError(error: unknown): error is SignBytesError | MarkRecordError {
-  return error instanceof SignBytesError || error instanceof MarkRecordError;
+export function isMarkError(error: unknown): error is SignStateError {
+  return error instanceof SignStateError;
 }
 
 /**
  * Reads something that a peer sent.
  *
  * @param isTheirs - which errors of `read` are the peer's fault; all others pass through
- * @throws PeerInputError `code`
+ * @throws Problem `code`
  */
 export function readFromPeer<T>(code: ProblemCode, isTheirs: (error: unknown) => error is Error, read: () => T): T {
   try {
     return read();
   } catch (cause) {
     if (!isTheirs(cause)) throw cause;
-    throw new PeerInputError({ code, problem: cause.message }, { cause });
+    throw badInput(code, cause.message, { cause });
   }
 }
 
-/** @param version - as the peer has stated it. @throws PeerInputError `NEWER_RELEASE` */
+/** @param version - as the peer has stated it. @throws Problem `NEWER_RELEASE` */
 export function assertKnownFromPeer(format: Format, version: unknown): void {
   const newer = checkVersion(format, version, { sender: 'the other cosigner', receiver: 'this cosigner' });
-  if (newer !== undefined) throw new PeerInputError({ code: 'NEWER_RELEASE', problem: newer.explanation });
+  if (newer !== undefined) throw badInput('NEWER_RELEASE', newer.text);
 }
 
 /** What an event says of a peer's input that was dropped. */
-export function droppedFor({ message, detail }: PeerInputError): { readonly reason: string; readonly isNewer?: true } {
-  return detail.code === 'NEWER_RELEASE' ? { reason: message, isNewer: true } : { reason: message };
-}
-
-function describe(detail: PeerInputErrorDetail): string {
-  return detail.code === 'FRAME_TOO_LONG'
-    ? `expected at most ${detail.limit} requests or replies of a kind, found ${detail.found}`
-    : detail.problem.slice(0, PROBLEM_CHARS_MAX);
+export function droppedFor({ message, code }: Problem): { readonly reason: string; readonly isNewer?: true } {
+  return code === 'NEWER_RELEASE' ? { reason: message, isNewer: true } : { reason: message };
 }

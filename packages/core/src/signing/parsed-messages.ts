@@ -16,7 +16,7 @@ const REMEMBERED_MAX = 512;
 export class ParsedMessages {
   readonly #parsed = new Map<string, ParsedSignBytes>();
 
-  /** @throws SignBytesError as `parseSignBytes` */
+  /** @throws SignStateError as `parseSignBytes` */
   parse(bytes: Uint8Array): ParsedSignBytes {
     if (bytes.length > SIGN_BYTES_MAX) return parseSignBytes(bytes);
     const key = bytesKey(bytes);

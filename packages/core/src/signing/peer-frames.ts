@@ -7,12 +7,13 @@
  * the frame processed, but before any other frame.
  */
 
+import { isProblem, Problem } from '@quorumsign/base';
 import { equalBytes } from '@quorumsign/sign-state';
 import type { Message } from 'raft-ts';
 import type { Frame } from '../gen/cosigner/cosigner.js';
 import { bytesToHex, hexToBytes } from './bytes.js';
 import type { Components } from './components.js';
-import { droppedFor, PeerInputError } from './errors.js';
+import { badInput, droppedFor } from './errors.js';
 import type { Connection, CoreDeps, CoreMember, CoreOptions } from './types.js';
 import { decodeRaftMessage, encodeRaftMessage } from './wire/frame-codec.js';
 import { decodeFrame } from './wire/peer-decoding.js';
@@ -115,7 +116,7 @@ export class PeerFrames {
     try {
       take();
     } catch (error) {
-      if (!(error instanceof PeerInputError)) throw error;
+      if (!isProblem(error, 'peer-input')) throw error;
       this.#deps.emit({ kind: 'event', event: { kind: 'bad-frame', peer: connection.peer, ...droppedFor(error) } });
     }
   }
@@ -169,7 +170,7 @@ export class PeerFrames {
  * Limits the items of a frame. A short item costs its sender two bytes, but costs this process the
  * work and the answer.
  *
- * @throws PeerInputError `FRAME_TOO_LONG`, `NAME_REFUSED`
+ * @throws Problem `FRAME_TOO_LONG`, `NAME_REFUSED`
  */
 function assertBounded(frame: Frame): void {
   const { forwardRequests, askedHeights } = frame;
@@ -194,7 +195,7 @@ function assertBounded(frame: Frame): void {
   const named = forwardRequests.find(hasLongName) ?? askedHeights.find(hasLongName);
   if (named === undefined) return;
   const problem = `expected a node's name of at most ${NAME_MAX} characters, found ${named.node.length}`;
-  throw new PeerInputError({ code: 'NAME_REFUSED', problem });
+  throw badInput('NAME_REFUSED', problem);
 }
 
 function hasLongName({ node }: { readonly node: string }): boolean {
@@ -202,5 +203,6 @@ function hasLongName({ node }: { readonly node: string }): boolean {
 }
 
 function assertShort({ length }: readonly unknown[]): void {
-  if (length > ITEMS_MAX) throw new PeerInputError({ code: 'FRAME_TOO_LONG', limit: ITEMS_MAX, found: length });
+  if (length > ITEMS_MAX)
+    throw new Problem('FRAME_TOO_LONG', `expected at most ${ITEMS_MAX} requests or replies of a kind, found ${length}`);
 }

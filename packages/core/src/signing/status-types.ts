@@ -39,8 +39,8 @@ export interface CoreStatus {
     readonly nonces: number;
     readonly heightAlarm?: HeightAlarm | undefined;
     /** How often it was reset here; undefined: never. */
-    readonly life?: number | undefined;
-    readonly mismatch?: LifeMismatch | undefined;
+    readonly resetNumber?: number | undefined;
+    readonly mismatch?: ResetMismatch | undefined;
     /** Why the leader cannot have it signed, although another member could. */
     readonly leaderProblem?: string | undefined;
     readonly pause?: Pause | undefined;
@@ -68,12 +68,12 @@ export interface Pause {
   readonly text: string;
 }
 
-/** This cosigner and its connected peers are not all in the same life of a chain. */
-export interface LifeMismatch {
+/** This cosigner and its connected peers do not all have the same reset number of a chain. */
+export interface ResetMismatch {
   readonly chainId: string;
   readonly threshold: number;
-  readonly lives: readonly { readonly cosigner: string; readonly life: number }[];
-  /** Whether t of them are in this cosigner's life. */
+  readonly resets: readonly { readonly cosigner: string; readonly resetNumber: number }[];
+  /** Whether t of them have this cosigner's reset number. */
   readonly signsHere: boolean;
 }
 

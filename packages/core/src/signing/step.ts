@@ -7,7 +7,7 @@
  */
 
 import type { Components } from './components.js';
-import { ImpossibleError } from './errors.js';
+import { impossible } from './errors.js';
 import type { PeerFrames } from './peer-frames.js';
 import type { Closed, Waiting } from './storage/batches.js';
 import type { CoreDeps, Sent } from './types.js';
@@ -88,7 +88,7 @@ export class Step {
   /**
    * Repeats until no work is left in this step.
    *
-   * @throws ImpossibleError for a step that does not end
+   * @throws impossible for a step that does not end
    */
   #settle(): Closed {
     const { log, requests, batches } = this.#components;
@@ -105,7 +105,7 @@ export class Step {
       if (closed.kind !== 'free') return closed;
       this.#setFree(closed.waiting);
     }
-    throw new ImpossibleError('a step that does not end');
+    throw impossible('a step that does not end');
   }
 
   #setFree({ marks, raftTickets, messages, releases, callbacks }: Waiting): void {

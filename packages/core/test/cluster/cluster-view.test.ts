@@ -9,7 +9,7 @@ it.each([
   ['AWAY', ({ state }) => Object.assign(state, { away: 'b' })],
   ['NOT_ADMITTED', ({ state }) => Object.assign(state, { joining: 'b' })],
   ['NOT_SERVED', ({ serves }) => serves('b', 'y')],
-  ['OTHER_LIFE', ({ view }) => view.heardLives('b', RESET)],
+  ['OTHER_RESET_NUMBER', ({ view }) => view.heardResets('b', RESET)],
   ['HELD', ({ holds }) => holds('b', 'x')],
 ])('says %s of a member that cannot sign', (reason, change) => {
   const one = oneView();
@@ -18,9 +18,9 @@ it.each([
   expect([one.view.canSign('b', 'x'), one.view.canSign('c', 'x')]).toEqual([{ ok: false, reason }, { ok: true }]);
 });
 
-it('counts a chain in the life of the leader, and sees a hold in another life', () => {
+it('counts a chain under the reset number of the leader, and sees a hold under another reset number', () => {
   const { view, holds } = oneView();
-  for (const peer of 'bc') view.heardLives(peer, RESET);
+  for (const peer of 'bc') view.heardResets(peer, RESET);
   expect(view.candidates().map(({ worth }) => worth / NORMAL)).toEqual([1, 2, 2]);
   holds('c', 'x');
   expect(view.candidates()[1]?.worth).toBe(NORMAL);

@@ -2,7 +2,7 @@
 
 import { ClusterView } from '../../src/signing/cluster/cluster-view.js';
 import { LeaderPolicy } from '../../src/signing/cluster/leader-policy.js';
-import { ownLives } from '../../src/signing/resets/own-lives.js';
+import { ownResets } from '../../src/signing/resets/chain-resets.js';
 
 export function oneView(given = {}) {
   const state = {
@@ -26,7 +26,7 @@ export function oneView(given = {}) {
     options,
     chains,
     nowMs,
-    lives: ownLives(undefined),
+    resets: ownResets(undefined),
     isHeld: (chainId) => state.held.includes(chainId),
     isConnected: (peer) => !state.away.includes(peer),
     isAdmitted: (name) => !state.joining.includes(name),

@@ -1,8 +1,8 @@
 import { compareHrs, equalBytes, floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { inLife } from '../../src/epochs/proofs/carried-lives.js';
 import { type Carrying, highestMark, markOfOther, markToBegin } from '../../src/epochs/proofs/carried-marks.js';
+import { underResetNumber } from '../../src/epochs/proofs/carried-resets.js';
 import type { VerifiedClosing } from '../../src/epochs/proofs/closings.js';
 import type { StorePosition } from '../../src/gen/cosigner/cosigner.js';
 import { BELIEVED_AHEAD_MAX } from '../../src/signing/fence/fence-rule.js';
@@ -93,9 +93,9 @@ describe('a new member begins', () => {
       expect(begin(closings(markAt(FAR), FAR, FAR, FAR), carrying)).toMatchObject({ height: 7n });
     });
 
-    it('only if they speak of the same life of the chain', () => {
-      const lives = new Map([[CHAIN, { life: 1, marks: new Map() }]]);
-      const reset = closings(markAt(FAR), FAR, FAR).map((each) => inLife({ ...each, lives }, CHAIN, 0));
+    it('only if they speak of the same reset number of the chain', () => {
+      const resets = new Map([[CHAIN, { resetNumber: 1, marks: new Map() }]]);
+      const reset = closings(markAt(FAR), FAR, FAR).map((each) => underResetNumber({ ...each, resets }, CHAIN, 0));
       expect(begin(reset, carrying)).toBe('waits');
     });
   });

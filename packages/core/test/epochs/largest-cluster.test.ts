@@ -33,7 +33,7 @@ import {
   encodeSnapshotData,
 } from '../../src/signing/replication/entry-data.js';
 import { INTENTS_MAX, RESULTS_MAX, ReplicatedState } from '../../src/signing/replication/replicated-state.js';
-import { FIRST_LIFE, LIFE_MAX, LIVES_APART_MAX } from '../../src/signing/resets/chain-lives.js';
+import { NEVER_RESET, RESET_NUMBER_MAX, RESETS_APART_MAX } from '../../src/signing/resets/chain-resets.js';
 import { changeRecord, NO_CHANGES } from '../../src/signing/storage/records.js';
 import { ENTRY_BYTES_MAX } from '../../src/signing/wire/frame-codec.js';
 import { FRAME_BYTES_MAX } from '../../src/signing/wire/outbox.js';
@@ -43,7 +43,7 @@ import { frost, positionOf, shares } from './a-change.js';
 
 const [POINT, SIGNATURE] = [new Uint8Array(32), new Uint8Array(64)];
 const HEIGHT = 2n ** 63n - 1n;
-const LIFE = LIFE_MAX - LIVES_APART_MAX;
+const RESET_NUMBER = RESET_NUMBER_MAX - RESETS_APART_MAX;
 
 function times<T>(count: number, make: (at: number) => T): T[] {
   return Array.from({ length: count }, (_, at) => make(at));
@@ -102,8 +102,8 @@ function signBytesOf(chainId: string, height = HEIGHT): Uint8Array {
   return encodeProposalSignBytes({ height, round: ROUND_MAX, polRound: -1, blockId, timestamp, chainId });
 }
 
-function resultOf(signBytes: Uint8Array, life: number | undefined = LIFE) {
-  return { signBytes, signature: SIGNATURE, extensionHash: POINT, extensionSignature: SIGNATURE, life };
+function resultOf(signBytes: Uint8Array, resetNumber: number | undefined = RESET_NUMBER) {
+  return { signBytes, signature: SIGNATURE, extensionHash: POINT, extensionSignature: SIGNATURE, life: resetNumber };
 }
 
 describe('the largest cluster', () => {
@@ -143,16 +143,18 @@ describe('the largest cluster', () => {
     expect([first, ...rest].flatMap((each) => each?.closings ?? [])).toHaveLength(MEMBERS_MAX);
   });
 
-  it('has every mark of every life in a closing', () => {
+  it('has every mark of every reset number in a closing', () => {
     const marks = change.chains.map(({ chainId }): MarkRecord => {
       const signBytes = parseSignBytes(signBytesOf(chainId));
       return { chainId, height: HEIGHT, round: ROUND_MAX, step: 'proposal', signBytes, timeMs: 0 };
     });
-    const near = times(2 * LIVES_APART_MAX + 1, (at) => LIFE - LIVES_APART_MAX + at).filter((life) => life !== LIFE);
-    const lives = new Map(
+    const near = times(2 * RESETS_APART_MAX + 1, (at) => RESET_NUMBER - RESETS_APART_MAX + at).filter(
+      (resetNumber) => resetNumber !== RESET_NUMBER,
+    );
+    const resets = new Map(
       marks.map((mark) => [
         mark.chainId,
-        { ...FIRST_LIFE, life: LIFE, others: new Map(near.map((life) => [life, mark])) },
+        { ...NEVER_RESET, resetNumber: RESET_NUMBER, others: new Map(near.map((resetNumber) => [resetNumber, mark])) },
       ]),
     );
     const position = positionOf(1, 1, 2 ** 53, 2 ** 53);
@@ -165,7 +167,7 @@ describe('the largest cluster', () => {
       position,
       peerStores,
       marks,
-      lives,
+      resets,
       results,
       share,
       ceiling: () => HEIGHT + 1n,
@@ -211,7 +213,11 @@ describe('the largest cluster', () => {
   it('sends a snapshot of the log in one frame', () => {
     const signBytes = signBytesOf(idOf(0));
     const results = times(RESULTS_MAX, () => resultOf(signBytes));
-    const intents = times(INTENTS_MAX, () => ({ index: HEIGHT, term: HEIGHT, intent: { signBytes, life: LIFE } }));
+    const intents = times(INTENTS_MAX, () => ({
+      index: HEIGHT,
+      term: HEIGHT,
+      intent: { signBytes, life: RESET_NUMBER },
+    }));
     const data = encodeSnapshotData({ results, intents, end });
     expect(data.length + 1024).toBeLessThanOrEqual(FRAME_BYTES_MAX);
     expect(decodeSnapshotData(data).results).toHaveLength(RESULTS_MAX);

@@ -1,7 +1,7 @@
 import { encodeVoteSignBytes, floorMark } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { planReset, type ResetClaim } from '../../src/recovery/reset.js';
-import { mismatchProblem } from '../../src/signing/resets/mismatch-problem.js';
+import { mismatchProblem } from '../../src/signing/requests/mismatch-problem.js';
 import { beginBudget } from '../../src/signing/signer/height-budget.js';
 import { heightBudgetRecord } from '../../src/signing/storage/records.js';
 import { foldRecords } from '../../src/signing/storage/replay.js';
@@ -41,7 +41,13 @@ class TwoChains extends EpochCluster {
   reset(name: string, claim: Partial<ResetClaim> = {}): void {
     this.kill(name);
     const { disk } = this.member(name);
-    const verdict = planReset(foldRecords(disk), { chainId: CHAIN, floor: undefined, life: 1, nowMs: 5, ...claim });
+    const verdict = planReset(foldRecords(disk), {
+      chainId: CHAIN,
+      floor: undefined,
+      resetNumber: 1,
+      nowMs: 5,
+      ...claim,
+    });
     if (verdict.kind === 'refused') throw new Error(verdict.refusal.code);
     disk.push(...verdict.records);
   }
@@ -88,18 +94,18 @@ describe('state reset', () => {
     const before = foldRecords(cluster.member('a').disk);
     const { position } = cluster.core('a').status();
     cluster.reset('a');
-    const { lives, ...after } = foldRecords(cluster.member('a').disk);
+    const { resets, ...after } = foldRecords(cluster.member('a').disk);
     expect(before.peerStores.size).toBe(2);
     expect(after).toEqual({
       ...before,
       marks: before.marks.filter(({ chainId }) => chainId === OTHER),
       heights: new Map([...before.heights].filter(([chainId]) => chainId === OTHER)),
     });
-    expect(lives?.get(CHAIN)?.life).toBe(1);
+    expect(resets?.get(CHAIN)?.resetNumber).toBe(1);
     cluster.up('a');
     // With one batch more, a store that was put back by one would pass the fence.
     expect(cluster.core('a').status().position).toMatchObject({ store: position.store, recovered: position.batches });
-    expect(foldRecords(cluster.core('a').dump()).lives).toEqual(lives);
+    expect(foldRecords(cluster.core('a').dump()).resets).toEqual(resets);
   });
 
   it('leaves a fenced snapshot fenced', () => {
@@ -148,7 +154,7 @@ describe('state reset', () => {
     expect(cluster.voteOther('c')).toBe('signed');
   });
 
-  it('signs nothing twice in the new life when the last cosigner is reset late', () => {
+  it('signs nothing twice under the new reset number when the last cosigner is reset late', () => {
     const cluster = TwoChains.signed();
     cluster.kill('c');
     cluster.resetAndStart('a', 'b');
@@ -180,7 +186,7 @@ describe('state reset', () => {
     const { marks } = foldRecords(cluster.member('a').disk);
     cluster.resetAndStart('a');
     expect(cluster.problemAt('b')).toMatch(/If the reset was a mistake, stop a, .* --reset-number 0$/);
-    cluster.reset('a', { life: 0 });
+    cluster.reset('a', { resetNumber: 0 });
     expect(foldRecords(cluster.member('a').disk).marks).toEqual(marks);
     cluster.kill('c');
     cluster.up('a');
@@ -218,11 +224,11 @@ describe('a cosigner that has missed a reset', () => {
     expect(cluster.core('c').status().role).toBe('follower');
   });
 
-  it('does not lift the chain by its closing, and begins the next epoch in the new life', () => {
+  it('does not lift the chain by its closing, and begins the next epoch under the new reset number', () => {
     const cluster = missed(['d']);
     cluster.kill('b');
     cluster.passTo(['a', 'c', 'd'], ['a', 'c']);
-    expect(['a', 'c', 'd'].map((name) => cluster.core(name).lifeOf(CHAIN))).toEqual([1, 1, 1]);
+    expect(['a', 'c', 'd'].map((name) => cluster.core(name).resetNumberOf(CHAIN))).toEqual([1, 1, 1]);
     cluster.kill('a');
     expect([cluster.vote('d', 1n, 2), cluster.vote('d', 2n)]).toEqual(['denied', 'signed']);
   });
@@ -231,9 +237,9 @@ describe('a cosigner that has missed a reset', () => {
     const cluster = missed();
     cluster.passTo(NAMES, NAMES);
     cluster.kill('c');
-    const unread = { ...foldRecords(cluster.member('c').disk), lives: undefined, marks: [] };
-    const verdict = planReset(unread, { chainId: CHAIN, floor: undefined, life: 1, nowMs: 5 });
-    expect(verdict).toMatchObject({ life: 1, mark: { height: 1n } });
+    const unread = { ...foldRecords(cluster.member('c').disk), resets: undefined, marks: [] };
+    const verdict = planReset(unread, { chainId: CHAIN, floor: undefined, resetNumber: 1, nowMs: 5 });
+    expect(verdict).toMatchObject({ resetNumber: 1, mark: { height: 1n } });
   });
 });
 
@@ -246,9 +252,9 @@ it('a change of the members does not spread the reset of one cosigner', () => {
   cluster.up('a');
   cluster.up('c');
   cluster.run(1000);
-  // Of the two that close the epoch, only a has signed at 901, in the life that it has left.
+  // Of the two that close the epoch, only a has signed at 901, under the reset number that it has left.
   cluster.passTo(['a', 'c', 'd'], ['a', 'c']);
-  expect(cluster.core('d').lifeOf(CHAIN)).toBe(0);
+  expect(cluster.core('d').resetNumberOf(CHAIN)).toBe(0);
   expect([cluster.vote('d', 901n, 2), cluster.vote('d', 902n)]).toEqual(['denied', 'signed']);
 });
 
@@ -285,7 +291,7 @@ describe('a signature that is remembered outside the store', () => {
     expect(cluster.vote('a', 1n)).toBe('signed');
     cluster.authorise(cluster.change(NAMES, 2, NAMES), NAMES);
     cluster.until(() => isDue(cluster.core('c').status()));
-    expect(cluster.core('c').lifeOf(CHAIN)).toBe(1);
+    expect(cluster.core('c').resetNumberOf(CHAIN)).toBe(1);
     remember(cluster, 'c');
     cluster.run(1000);
     cluster.kill('b');

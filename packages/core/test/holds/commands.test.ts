@@ -14,7 +14,7 @@ describe('pause', () => {
     cluster.run(500);
     expect(cluster.pause('c')).toMatchObject({ kind: 'done', mark: { height: 7n }, missing: [] });
     cluster.restart();
-    expect(cluster.chainRecords()).toEqual(all('operator'));
+    expect(cluster.holds()).toEqual(all('operator'));
     expect(cluster.vote('a', 8n)).toBe('denied');
   });
 
@@ -41,7 +41,7 @@ describe('pause', () => {
     cluster.kill('a');
     cluster.start('c');
     cluster.run(2000);
-    expect(cluster.chainRecords()).toEqual(all('operator', 2));
+    expect(cluster.holds()).toEqual(all('operator', 2));
   });
 
   it('with a safety margin does not count the holds that a waiting resume names', () => {
@@ -68,16 +68,16 @@ describe('pause', () => {
     cluster.run(1000);
     expect(cluster.order('a', { kind: 'survey', chainId: CHAIN })).toMatchObject({ kind: 'done', hold: 0 });
     expect(cluster.release('d', undefined).kind).toBe('done');
-    expect(cluster.chainRecords()).toEqual(all('-', 4));
+    expect(cluster.holds()).toEqual(all('-', 4));
   });
 
   it('and resume take the word of two cosigners of four', () => {
     const cluster = signing(FOUR, 3);
     expect(cluster.pause('a')).toMatchObject({ code: 'UNCONFIRMED' });
-    expect(cluster.chainRecords()).toEqual(['operator', ...all('-')]);
+    expect(cluster.holds()).toEqual(['operator', ...all('-')]);
     expect(cluster.pause('b')).toMatchObject({ kind: 'done', missing: [] });
     expect(cluster.release('c', 9n)).toMatchObject({ code: 'UNCONFIRMED' });
-    expect(cluster.chainRecords()).toEqual(all('operator', 4));
+    expect(cluster.holds()).toEqual(all('operator', 4));
     expect(cluster.release('d', 9n)).toMatchObject({ kind: 'done' });
     expect(cluster.states()).toEqual(all('9', 4));
   });
@@ -90,7 +90,7 @@ describe('resume', () => {
     expect(cluster.release('a', 10n)).toMatchObject({ code: 'NO_QUORUM', text: expect.stringContaining('b and c') });
     for (const name of ['b', 'c']) cluster.start(name);
     cluster.run(2000);
-    expect(cluster.chainRecords()).toEqual(all('standby'));
+    expect(cluster.holds()).toEqual(all('standby'));
   });
 
   it('expires if its offer reaches a peer too late', () => {
@@ -105,7 +105,7 @@ describe('resume', () => {
     cluster.deliver('a', 'b', offer ?? expect.fail());
     cluster.mute.clear();
     cluster.run(2000);
-    expect(cluster.chainRecords()).toEqual(all('standby'));
+    expect(cluster.holds()).toEqual(all('standby'));
   });
 
   it('ends only the hold that it names', () => {
@@ -137,7 +137,7 @@ describe('resume', () => {
   it('is refuted by a signature, also when a lagging node has answered since', () => {
     const cluster = standingBy();
     cluster.witness(50n);
-    cluster.show(cluster.foreign(50n, -5000));
+    cluster.show(cluster.secondSignersVote(50n, -5000));
     cluster.witness(30n);
     expect(cluster.release('a', 45n)).toMatchObject({ code: 'SIGNED_ABOVE' });
   });
@@ -148,10 +148,10 @@ describe('resume', () => {
     cluster.release('a', 10n);
     for (const name of ['a', 'b']) cluster.kill(name);
     cluster.start('c');
-    cluster.show(cluster.foreign(15n));
+    cluster.show(cluster.secondSignersVote(15n));
     cluster.start('a');
     cluster.run(2000);
-    expect(cluster.chainRecords()).toEqual(['-', 'standby']);
+    expect(cluster.holds()).toEqual(['-', 'standby']);
   });
 
   it('forbids the message of a mark, if the other signer has signed another one there', () => {
@@ -165,7 +165,7 @@ describe('resume', () => {
     cluster.restart();
     cluster.pause('a');
     cluster.release('a', undefined, { claim: { floor: { ...at(2n), round: 0, signBytes: theirs } } });
-    expect(cluster.chainRecords()).toEqual(all('-', 2));
+    expect(cluster.holds()).toEqual(all('-', 2));
     expect(cluster.answer('a', ours).kind).toBe('denied');
   });
 });

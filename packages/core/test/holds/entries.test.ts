@@ -9,7 +9,7 @@ function judge(stored: Stored, given: Given): EntryVerdict {
   return judgeEntry(
     stored && { ...NO_RECORD, entry: 'listed', ...stored },
     { standBy: false, keys: [], hasClaim: false, isGenerated: false, ...given },
-    { life: 2, hasSigned: false, isUpgrade: false, wasRecovered: false, ...given },
+    { resetNumber: 2, hasSigned: false, isUpgrade: false, wasRecovered: false, ...given },
   );
 }
 
@@ -24,9 +24,9 @@ describe('an entry', () => {
     ['claims such a key after a recovery too', undefined, { isGenerated: true, wasRecovered: true }, 'file'],
     ['leaves the claim to a store that has signed', undefined, { ...SIGNED, wasRecovered: true }, 'store'],
     ['leaves the claim to the store at an upgrade', undefined, { isUpgrade: true }, 'store'],
-    ['gains nothing from an upgrade once it has a record', { life: 2 }, { isUpgrade: true }, undefined],
+    ['gains nothing from an upgrade once it has a record', { resetNumber: 2 }, { isUpgrade: true }, undefined],
   ])('%s', (_, stored, given, claimedBy) => {
-    expect(judge(stored, given)).toEqual({ record: { ...NO_RECORD, life: 2, entry: 'listed' }, claimedBy });
+    expect(judge(stored, given)).toEqual({ record: { ...NO_RECORD, resetNumber: 2, entry: 'listed' }, claimedBy });
   });
 
   it.each(['standby', 'operator', 'recovery'] as const)('does not end the hold %s', (hold) => {

@@ -3,7 +3,7 @@ import { atEpoch } from '../../src/epochs/begun-store.js';
 import { chainsToCarry, LONE_CHAINS_MAX, recordToBegin } from '../../src/epochs/proofs/carried-records.js';
 import type { VerifiedClosing } from '../../src/epochs/proofs/closings.js';
 import { CHAIN_RECORDS_MAX } from '../../src/signing/capacity.js';
-import { othersOf } from '../../src/signing/resets/chain-lives.js';
+import { othersOf } from '../../src/signing/resets/chain-resets.js';
 import { type ChainRecord, NO_RECORD } from '../../src/signing/storage/chain-record.js';
 import { markRecord } from '../../src/signing/storage/records.js';
 import { foldRecords } from '../../src/signing/storage/replay.js';
@@ -22,12 +22,12 @@ function replaceAll(cluster: OperatedCluster) {
 describe('members that are all new', () => {
   it.each([
     ['operator', (cluster: OperatedCluster) => cluster.pause('a')],
-    ['second-signer', (cluster: OperatedCluster) => cluster.show(cluster.foreign(2n), THREE)],
+    ['second-signer', (cluster: OperatedCluster) => cluster.show(cluster.secondSignersVote(2n), THREE)],
   ])('keep the hold "%s" until a resume', (cause, hold) => {
     const cluster = signing(THREE, 2, NEW);
     hold(cluster);
     replaceAll(cluster);
-    expect(cluster.chainRecords()).toEqual(all(cause));
+    expect(cluster.holds()).toEqual(all(cause));
     cluster.release('d', 5n);
     cluster.own('e', 6n);
   });
@@ -88,7 +88,7 @@ it("a far floor in one member's file does not keep an epoch from beginning", () 
 it('a signature that the chain has shown refutes a floor after a refresh too', () => {
   const cluster = signing();
   cluster.pause('a');
-  cluster.show(cluster.foreign(9n));
+  cluster.show(cluster.secondSignersVote(9n));
   cluster.authorise(cluster.change(THREE, 2, THREE), THREE);
   cluster.run(2000);
   expect(cluster.epochs()).toEqual([2, 2, 2]);
@@ -121,11 +121,11 @@ it.each([
 });
 
 it('a mark that would fall in the next epoch stops the process', () => {
-  const next = { shareSet: { members: [], chains: [] }, marks: [at(4n)], lives: new Map() };
+  const next = { shareSet: { members: [], chains: [] }, marks: [at(4n)], resets: new Map() };
   expect(() => atEpoch(next, { name: 'a', wallMs: 0 }, foldRecords([markRecord(at(5n))]))).toThrow('would fall');
 });
 
-it('the highest mark of all earlier lives is known after any number of resets', () => {
+it('the highest mark of all earlier reset numbers is known after any number of resets', () => {
   expect([
     ...othersOf(
       new Map([
@@ -167,7 +167,7 @@ it.each([
     isNew: true,
     lowersThreshold: false,
     own: undefined,
-    life: 0,
+    resetNumber: 0,
     wallMs: 100,
   };
   const closings = records.map((each) => closing([[CHAIN, each]]));

@@ -1,7 +1,7 @@
 import { floorMark } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
 import {
-  believedWithdrawn,
+  believedCorrected,
   hasFloor,
   layered,
   typedFloors,
@@ -44,7 +44,7 @@ it('has a floor that is among the typed ones, or not above the votes', () => {
 
 it('believes the last corrections that more members name than may lie', () => {
   expect(
-    believedWithdrawn(
+    believedCorrected(
       [
         [1n, 2n, 2n],
         [1n, 3n],
@@ -53,7 +53,7 @@ it('believes the last corrections that more members name than may lie', () => {
     ),
   ).toEqual([1n]);
   expect(
-    believedWithdrawn(
+    believedCorrected(
       [
         [1n, 2n, 3n],
         [4n, 5n],

@@ -1,8 +1,8 @@
 import { encodeVoteSignBytes, floorMark, type MarkRecord, parseSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
+import { highestOf } from '../../src/signing/holds/agreement.js';
 import type { Claim, Evidence, GateRefusal, GateWarning, MemberMark } from '../../src/signing/holds/claims.js';
 import { askGate, released } from '../../src/signing/holds/gate.js';
-import { highestOf } from '../../src/signing/holds/highest-of.js';
 import { type ChainRecord, NO_RECORD } from '../../src/signing/storage/chain-record.js';
 
 const CHAIN = 'chain-1';
@@ -40,7 +40,7 @@ function grants(...cases: Case<MarkRecord | undefined>[]): void {
       expect(ask(claim, evidence)).toMatchObject({
         kind: 'granted',
         floor: granted,
-        withdrawn: claim.withdrawn ?? (claim.replaces ? [claim.replaces] : []),
+        correctedFloors: claim.correctedFloors ?? (claim.replaces ? [claim.replaces] : []),
       }),
     );
 }
@@ -93,8 +93,13 @@ describe('the gate, with a signature of the key,', () => {
     ['takes a floor at its height', {}, { signed: bare(100n) }, floor(100n)],
     ['takes its exact step', { floor: signed }, { signed }, signed],
     ['does not hold its own votes against a signing cluster', {}, signing, floor(100n)],
-    ['does not do so after a correction either', {}, { ...signing, withdrawn: [900n] }, floor(100n)],
-    ['lets a signing cluster repeat a correction', { replaces: 900n }, { ...signing, withdrawn: [900n] }, floor(100n)],
+    ['does not do so after a correction either', {}, { ...signing, correctedFloors: [900n] }, floor(100n)],
+    [
+      'lets a signing cluster repeat a correction',
+      { replaces: 900n },
+      { ...signing, correctedFloors: [900n] },
+      floor(100n),
+    ],
   );
 });
 
@@ -168,7 +173,7 @@ describe('the gate, with a mistyped floor,', () => {
       { peers: [{ mark: floor(900n) }, { mark: floor(5n) }] },
       { code: 'NOT_CORRECTABLE', height: 900n },
     ],
-    ['a file that still has it', FILE, { withdrawn: [100n] }, { code: 'WITHDRAWN', height: 100n }],
+    ['a file that still has it', FILE, { correctedFloors: [100n] }, { code: 'WITHDRAWN', height: 100n }],
   );
   grants(
     ['corrects its own', corrects, { own: typed(900n) }, floor(100n)],
@@ -182,15 +187,15 @@ describe('the gate, with a mistyped floor,', () => {
     ['keeps the vote of a peer at that height', corrects, { own: typed(900n), peers: [voted(900n)] }, vote(900n)],
     ['keeps another floor of a peer', corrects, { own: typed(900n), peers: [typed(800n)] }, floor(800n)],
     ['bears a peer that tells of one without a mark', {}, { peers: [{ ...typed(9n), mark: undefined }] }, floor(100n)],
-    ['passes on what peers have corrected', { by: 'peer', withdrawn: [800n, 900n] }, {}, floor(100n)],
+    ['passes on what peers have corrected', { by: 'peer', correctedFloors: [800n, 900n] }, {}, floor(100n)],
     [
       'corrects one that a higher one covers',
       { replaces: 900n },
       { own: { mark: floor(950n), covers: { mark: undefined, floors: [floor(900n)] } } },
       floor(950n),
     ],
-    ['lets the operator type it again', {}, { withdrawn: [100n] }, floor(100n)],
-    ['takes another floor from a file', FILE, { withdrawn: [900n] }, floor(100n)],
+    ['lets the operator type it again', {}, { correctedFloors: [100n] }, floor(100n)],
+    ['takes another floor from a file', FILE, { correctedFloors: [900n] }, floor(100n)],
   );
 });
 
@@ -212,14 +217,20 @@ describe('the gate warns', () => {
 });
 
 describe('a grant', () => {
-  const held: ChainRecord = { ...NO_RECORD, hold: 'operator', number: 5, foreign: precommit(100n), isEveryKey: true };
+  const held: ChainRecord = {
+    ...NO_RECORD,
+    hold: 'operator',
+    number: 5,
+    provenVote: precommit(100n),
+    isEveryKey: true,
+  };
   it.each<[string, MarkRecord | undefined, number, Partial<ChainRecord>]>([
     ['ends the hold that it names', undefined, 5, { hold: undefined }],
     ['ends an earlier hold', floor(99n), 6, { hold: undefined, number: 6 }],
     ['ends no later hold', floor(99n), 4, {}],
-    ['ends the hold of a second signer that it covers', bare(100n), 4, { foreign: undefined, isEveryKey: false }],
+    ['ends the hold of a second signer that it covers', bare(100n), 4, { provenVote: undefined, isEveryKey: false }],
   ])('%s', (_, granted, number, changes) => {
-    const grant = { kind: 'granted', floor: granted, withdrawn: [], warnings: [] } as const;
+    const grant = { kind: 'granted', floor: granted, correctedFloors: [], warnings: [] } as const;
     expect(released(held, grant, number)).toEqual({ ...held, ...changes });
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_LIMITS } from '../../src/signing/limits.js';
 import { RECORD_PAUSE } from '../../src/signing/storage/chain-record.js';
-import { livesRecord } from '../../src/signing/storage/lives-record.js';
+import { resetsRecord } from '../../src/signing/storage/resets-record.js';
 import { CHAIN, START_MS } from '../epochs/epoch-cluster.js';
 import { all, at, signing, standingBy, THREE } from './operated-cluster.js';
 
@@ -12,7 +12,7 @@ describe('standBy', () => {
     const cluster = signing();
     cluster.unlist(THREE);
     cluster.list(THREE, { standBy: true });
-    expect(cluster.chainRecords()).toEqual(all('standby'));
+    expect(cluster.holds()).toEqual(all('standby'));
   });
 
   it('releases nothing when it gives way to a floor', () => {
@@ -20,14 +20,14 @@ describe('standBy', () => {
     cluster.standBy = false;
     cluster.restart();
     cluster.list(THREE, { floor: 5n });
-    expect(cluster.chainRecords()).toEqual(all('standby'));
+    expect(cluster.holds()).toEqual(all('standby'));
   });
 
   it('only warns if it comes back on a chain that signs, also after an invalid entry', () => {
     const cluster = signing();
     cluster.unlist(THREE, { isInvalid: true });
     cluster.list(THREE, { standBy: true });
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
     expect(cluster.member('a').events).toContainEqual(expect.objectContaining({ kind: 'entry-ignored' }));
   });
 
@@ -35,11 +35,11 @@ describe('standBy', () => {
     const cluster = signing();
     cluster.list(THREE, { standBy: true });
     for (const name of THREE) cluster.kill(name);
-    const lives = { life: 1, others: new Map([[0, at(1n)]]), resetMs: START_MS, floor: 0n, batches: 0 };
-    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    const resets = { resetNumber: 1, others: new Map([[0, at(1n)]]), resetMs: START_MS, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(resetsRecord(CHAIN, resets));
     cluster.standBy = true;
     cluster.restart(THREE);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 
   it('does not hold what an earlier release has signed', () => {
@@ -53,7 +53,7 @@ describe('standBy', () => {
     }
     cluster.standBy = true;
     cluster.restart(THREE);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 
   it('on one machine does not stop the others, and resume needs no floor then', () => {
@@ -62,9 +62,9 @@ describe('standBy', () => {
     cluster.unlist(['c']);
     cluster.list(['c'], { standBy: true });
     cluster.own('c', 2n);
-    expect(cluster.chainRecords()).toEqual(['-', '-', 'standby']);
+    expect(cluster.holds()).toEqual(['-', '-', 'standby']);
     expect(cluster.release('a', undefined)).toMatchObject({ wasHeld: false, missing: [] });
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 
   it('on a machine that gets the entry after the resume ends by itself', () => {
@@ -80,23 +80,23 @@ describe('an entry that comes back without standBy', () => {
   it('is paused if the chain shows that another signer has had the key', () => {
     const cluster = signing();
     cluster.unlist(THREE);
-    const foreign = cluster.foreign(5n);
+    const provenVote = cluster.secondSignersVote(5n);
     cluster.run(1000);
     cluster.list(THREE);
-    cluster.show(foreign);
-    expect(cluster.chainRecords()).toEqual(all('second-signer'));
+    cluster.show(provenVote);
+    expect(cluster.holds()).toEqual(all('second-signer'));
   });
 
   it('is paused too if the chain shows that only after a restart', () => {
     const cluster = signing();
     cluster.unlist(THREE);
-    const foreign = cluster.foreign(5n);
+    const provenVote = cluster.secondSignersVote(5n);
     cluster.list(THREE);
     cluster.run(1000);
     cluster.restart();
     expect(cluster.core('a').status().chains[0].hasReturned).toBe(true);
-    cluster.show(foreign);
-    expect(cluster.chainRecords()).toEqual(all('second-signer'));
+    cluster.show(provenVote);
+    expect(cluster.holds()).toEqual(all('second-signer'));
   });
 
   it.each([
@@ -105,15 +105,15 @@ describe('an entry that comes back without standBy', () => {
   ])('on a chain that was reset %d ms before such a vote: %s', (agoMs, cause) => {
     const cluster = signing();
     for (const name of THREE) cluster.kill(name);
-    const lives = { life: 1, others: new Map([[0, at(1n)]]), resetMs: START_MS - agoMs, floor: 0n, batches: 0 };
-    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    const resets = { resetNumber: 1, others: new Map([[0, at(1n)]]), resetMs: START_MS - agoMs, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(resetsRecord(CHAIN, resets));
     cluster.restart(THREE);
     cluster.unlist(THREE);
-    const foreign = cluster.foreign(5n);
+    const provenVote = cluster.secondSignersVote(5n);
     cluster.list(THREE);
     cluster.witness(5n);
-    cluster.show(foreign);
-    expect(cluster.chainRecords()).toEqual(all(cause));
+    cluster.show(provenVote);
+    expect(cluster.holds()).toEqual(all(cause));
   });
 
   it('is not paused by what the other members have signed', () => {
@@ -170,8 +170,8 @@ describe('a floor in the file', () => {
   it('does not count if it is from before a reset', () => {
     const cluster = signing();
     for (const name of THREE) cluster.kill(name);
-    const lives = { life: 1, others: new Map([[0, at(5001n)]]), resetMs: START_MS, floor: 0n, batches: 0 };
-    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    const resets = { resetNumber: 1, others: new Map([[0, at(5001n)]]), resetMs: START_MS, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(resetsRecord(CHAIN, resets));
     cluster.restart(THREE);
     expect(cluster.list(THREE, { floor: 5000n })).toBeUndefined();
     cluster.own('a', 1n);
@@ -182,7 +182,7 @@ it('a share of another key is not used until resume names that key', () => {
   const cluster = standingBy();
   cluster.release('a', 10n);
   const key = cluster.swapKey();
-  expect(cluster.chainRecords()).toEqual(all('wrong-key'));
+  expect(cluster.holds()).toEqual(all('wrong-key'));
   const chain = { chainId: CHAIN, limits: DEFAULT_LIMITS, rawBytes: { 'sign-bytes': ['not-a-vote'] } };
   for (const name of THREE) cluster.input(name, (core) => core.setChain(chain));
   const raw = () => {

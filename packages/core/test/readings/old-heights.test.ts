@@ -16,8 +16,8 @@ function signing() {
   cluster.run(500);
   const testify = (tip: bigint, below: bigint, names = NAMES, hasSilent = false) => {
     const coverage = { unreadBelow: [below], tip, hasSilent };
-    const testimony = { readings: [{ height: tip, ageMs: 0 }], blockMs: 1000, coverage };
-    for (const name of names) cluster.input(name, (core) => core.witnessed(CHAIN, testimony));
+    const liveReadings = { readings: [{ height: tip, ageMs: 0 }], blockMs: 1000, coverage };
+    for (const name of names) cluster.input(name, (core) => core.heightsSeen(CHAIN, liveReadings));
     cluster.run(50);
   };
   const ask = (height: bigint) => {
@@ -44,7 +44,7 @@ describe('a vote at a height that the chain has left behind', () => {
     testify(50n, 49n, [name]);
     const outcomes = ask(6n);
     expect([outcomes, cluster.member(name).lookedBack]).toEqual([[], [6n]]);
-    cluster.show(cluster.foreign(20n), [name]);
+    cluster.show(cluster.secondSignersVote(20n), [name]);
     cluster.run(500);
     expect(outcomes).toMatchObject([{ kind: 'denied', code: 'HELD' }]);
   });
@@ -84,7 +84,7 @@ describe('a reset that no endpoint has checked', () => {
     for (const name of NAMES) {
       cluster.kill(name);
       const { disk } = cluster.member(name);
-      const claim = { chainId: CHAIN, floor, life: 1, nowMs: START_MS + cluster.nowMs - behindMs };
+      const claim = { chainId: CHAIN, floor, resetNumber: 1, nowMs: START_MS + cluster.nowMs - behindMs };
       disk.push(...planReset(foldRecords(disk), claim).records);
     }
     for (const name of NAMES) cluster.start(name);
@@ -151,14 +151,14 @@ describe('the state that is handed out', () => {
   it.each(NAMES)('covers a vote that only %s has seen during the pause', (name) => {
     const { cluster } = signing();
     expect(cluster.pause('a')).toMatchObject({ mark: { height: 5n } });
-    cluster.show(cluster.foreign(29n), [name]);
+    cluster.show(cluster.secondSignersVote(29n), [name]);
     expect(cluster.pause('a')).toMatchObject({ mark: { height: 29n } });
   });
 
   it('covers it in a stopped home too', () => {
     const { cluster } = signing();
     cluster.pause('a');
-    cluster.show(cluster.foreign(29n), ['c']);
+    cluster.show(cluster.secondSignersVote(29n), ['c']);
     cluster.run(12_000);
     for (const name of NAMES) {
       const store = foldRecords(cluster.member(name).disk);

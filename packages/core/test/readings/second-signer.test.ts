@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { Frame, type PauseNote, type PauseRecord } from '../../src/gen/cosigner/cosigner.js';
 import { PRECOMMITS_KEPT } from '../../src/signing/signer/marked-precommits.js';
 import { NO_RECORD, storedRecord } from '../../src/signing/storage/chain-record.js';
-import { livesRecord } from '../../src/signing/storage/lives-record.js';
 import { foldRecords } from '../../src/signing/storage/replay.js';
+import { resetsRecord } from '../../src/signing/storage/resets-record.js';
 import { emptyFrame } from '../../src/signing/wire/split-frame.js';
 import { CHAIN, START_MS } from '../epochs/epoch-cluster.js';
 import { SeeingCluster } from './seeing-cluster.js';
@@ -23,7 +23,7 @@ function signing(names = THREE, threshold = 2, newcomers: string[] = []) {
 
 function paused(names = THREE, threshold = 2, newcomers: string[] = []) {
   const cluster = signing(names, threshold, newcomers);
-  cluster.show(cluster.foreign(2n), names);
+  cluster.show(cluster.secondSignersVote(2n), names);
   return cluster;
 }
 
@@ -37,8 +37,8 @@ function noteFrame({ pause, ...note }: Partial<Omit<PauseNote, 'pause'>> & { pau
 describe('a second signer', () => {
   it('pauses all cosigners, although only one has an endpoint', () => {
     const cluster = signing();
-    cluster.show(cluster.foreign(2n), ['c']);
-    expect(cluster.chainRecords()).toEqual(all(PAUSED));
+    cluster.show(cluster.secondSignersVote(2n), ['c']);
+    expect(cluster.holds()).toEqual(all(PAUSED));
     expect(cluster.answer('b', cluster.precommit(3n))).toMatchObject({
       kind: 'denied',
       message: expect.stringMatching(/a second signer .* quorumsign resume chain-1/),
@@ -49,28 +49,28 @@ describe('a second signer', () => {
     const cluster = signing();
     cluster.own('a', 2n);
     cluster.own('a', 3n);
-    cluster.show(cluster.foreign(2n));
-    expect(cluster.chainRecords()).toEqual(all(PAUSED));
+    cluster.show(cluster.secondSignersVote(2n));
+    expect(cluster.holds()).toEqual(all(PAUSED));
   });
 
   it('keeps the chain paused over a restart of all, and over a snapshot', () => {
     const cluster = paused();
-    expect(foldRecords(cluster.core('a').dump()).chainRecords?.get(CHAIN)?.foreign?.message.height).toBe(2n);
+    expect(foldRecords(cluster.core('a').dump()).chainRecords?.get(CHAIN)?.provenVote?.message.height).toBe(2n);
     cluster.restart();
-    expect(cluster.chainRecords()).toEqual(all(PAUSED));
+    expect(cluster.holds()).toEqual(all(PAUSED));
   });
 
   it('pauses a cosigner that was away, and a new member', () => {
     const cluster = signing(THREE, 2, ['d']);
     cluster.kill('c');
     cluster.run(1000);
-    cluster.show(cluster.foreign(2n), ['a']);
+    cluster.show(cluster.secondSignersVote(2n), ['a']);
     cluster.start('c');
     cluster.run(1000);
     cluster.authorise(cluster.change(FOUR, 3, THREE), FOUR);
     cluster.until(() => cluster.epochs().every((epoch) => epoch === 2));
     cluster.run(1000);
-    expect(cluster.chainRecords()).toEqual(all(PAUSED, 4));
+    expect(cluster.holds()).toEqual(all(PAUSED, 4));
   });
 
   it('gets no share from a paused cosigner, even for a leader that is not paused', () => {
@@ -80,7 +80,7 @@ describe('a second signer', () => {
     cluster.member('a').disk.push(storedRecord(CHAIN, { ...NO_RECORD, hold: undefined, resumed }));
     cluster.restart(['a']);
     cluster.lead('a');
-    expect(cluster.chainRecords()).toEqual(['-', ...all(PAUSED)]);
+    expect(cluster.holds()).toEqual(['-', ...all(PAUSED)]);
     expect(cluster.answer('a', cluster.precommit(6n)).kind).not.toBe('signed');
   });
 });
@@ -96,7 +96,7 @@ describe('no false alarm comes from', () => {
     cluster.kill('a');
     cluster.show(own);
     cluster.run(3000);
-    expect(cluster.chainRecords()).toEqual(all('-', 2));
+    expect(cluster.holds()).toEqual(all('-', 2));
   });
 
   it('a restart of all, with a node whose clock is ahead', () => {
@@ -112,7 +112,7 @@ describe('no false alarm comes from', () => {
     for (const name of THREE) cluster.start(name);
     cluster.run(1000);
     cluster.show(own);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 
   it('an endpoint that replays precommits which nobody remembers', () => {
@@ -120,7 +120,7 @@ describe('no false alarm comes from', () => {
     const old = cluster.own('a', 2n);
     for (let height = 3n; height < 4 + PRECOMMITS_KEPT; height++) cluster.own('a', height);
     cluster.show(old);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 
   it('a change of epoch', () => {
@@ -131,7 +131,7 @@ describe('no false alarm comes from', () => {
     cluster.run(1000);
     cluster.show(own);
     cluster.show(cluster.own('a', 3n));
-    expect(cluster.chainRecords()).toEqual(all('-', 5));
+    expect(cluster.holds()).toEqual(all('-', 5));
   });
 
   it('a recovery', () => {
@@ -141,38 +141,38 @@ describe('no false alarm comes from', () => {
     for (const name of ['a', 'b']) cluster.recover(name, 10n, ['c']);
     cluster.run(1000);
     cluster.show(own);
-    expect(cluster.chainRecords()).toEqual(all('-', 2));
+    expect(cluster.holds()).toEqual(all('-', 2));
   });
 
   it('the old chain after a reset, and it raises no mark', () => {
     const cluster = signing();
-    const old = cluster.foreign(900n, 30_000);
+    const old = cluster.secondSignersVote(900n, 30_000);
     for (const name of THREE) cluster.kill(name);
-    const lives = { life: 1, others: new Map(), resetMs: START_MS, floor: 0n, batches: 0 };
-    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    const resets = { resetNumber: 1, others: new Map(), resetMs: START_MS, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(resetsRecord(CHAIN, resets));
     for (const name of THREE) cluster.start(name);
     cluster.run(1000);
     cluster.show(old);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
     cluster.own('a', 1n);
   });
 
   it('one Byzantine cosigner of four, and one that gave no share', () => {
     const cluster = signing(FOUR, 3);
-    const shown = cluster.foreign(2n);
+    const shown = cluster.secondSignersVote(2n);
     for (const name of THREE) cluster.mute.add(name);
     for (const name of THREE) {
       const note = { pause: { chainId: CHAIN, foreign: shown }, suspects: [shown], holdsBack: true };
       cluster.deliver('d', name, noteFrame(note));
     }
-    expect(cluster.chainRecords()).toEqual(all('-', 4));
+    expect(cluster.holds()).toEqual(all('-', 4));
   });
 
   it('a signature that does not verify', () => {
     const cluster = signing();
     const forged = { signBytes: cluster.precommit(2n), signature: new Uint8Array(64) };
     cluster.deliver('c', 'a', noteFrame({ pause: { chainId: CHAIN, foreign: forged }, suspects: [forged] }));
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 });
 
@@ -184,7 +184,7 @@ describe('resume', () => {
     cluster.restart(['a', 'b']);
     cluster.start('c');
     cluster.run(1000);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
     expect(THREE.map((name) => cluster.core(name).status().chains[0]?.mark?.height)).toEqual([10n, 10n, 10n]);
     expect(cluster.answer('c', cluster.precommit(10n)).kind).toBe('denied');
     cluster.own('c', 11n);
@@ -192,12 +192,12 @@ describe('resume', () => {
 
   it('refuses a floor below a signature that was seen, and one far above the chain', () => {
     const cluster = paused();
-    cluster.show(cluster.foreign(7n));
+    cluster.show(cluster.secondSignersVote(7n));
     expect(cluster.resume('a', 6n)).toMatch(
       /shows a signature of this key at height 7 round 0 precommit, above the floor/,
     );
     expect(cluster.resume('a', 1_000_000n)).toMatch(/above where chain-1 can be/);
-    expect(cluster.chainRecords()).toEqual(all(PAUSED));
+    expect(cluster.holds()).toEqual(all(PAUSED));
   });
 
   it('lets a node that is still below the floor go on at once, at any cosigner', () => {
@@ -211,48 +211,44 @@ describe('resume', () => {
   it('sees the other signer in the first minute after a reset too', () => {
     const cluster = signing();
     for (const name of THREE) cluster.kill(name);
-    const lives = { life: 1, others: new Map(), resetMs: START_MS, floor: 0n, batches: 0 };
-    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    const resets = { resetNumber: 1, others: new Map(), resetMs: START_MS, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(resetsRecord(CHAIN, resets));
     cluster.standBy = true;
     for (const name of THREE) cluster.start(name);
     cluster.run(1000);
     cluster.witness(20n);
-    for (const height of [900n, 20n]) cluster.show(cluster.foreign(height));
+    for (const height of [900n, 20n]) cluster.show(cluster.secondSignersVote(height));
     expect(cluster.resume('a', 19n)).toMatch(/signature of this key at height 20 /);
   });
 
   it('is not held up by a signature of a chain that has begun again', () => {
     const cluster = new SeeingCluster(THREE, 2).withNewStores(true);
-    cluster.show(cluster.foreign(5025n, -60_000));
+    cluster.show(cluster.secondSignersVote(5025n, -60_000));
     cluster.witness(20n);
     expect(cluster.resume('a', 22n)).toBeUndefined();
   });
 
-  it('is refused for a chain that signs', () => {
-    expect(signing().resume('a', 10n)).toMatch(/is not paused/);
-  });
-
   it('is not undone by an old signature, but by a new one', () => {
     const cluster = paused();
-    const old = cluster.foreign(9n);
+    const old = cluster.secondSignersVote(9n);
     cluster.resume('a', 10n);
     cluster.show(old);
-    expect(cluster.chainRecords()).toEqual(all('-'));
-    cluster.show(cluster.foreign(11n));
-    expect(cluster.chainRecords()).toEqual(all(PAUSED));
+    expect(cluster.holds()).toEqual(all('-'));
+    cluster.show(cluster.secondSignersVote(11n));
+    expect(cluster.holds()).toEqual(all(PAUSED));
   });
 
   it('of one cosigner in four counts only where the endpoints show the chain quiet', () => {
     const cluster = paused(FOUR, 3);
     cluster.resume('a', 5n);
-    expect(cluster.chainRecords()).toEqual(all(PAUSED, 4));
-    cluster.show(cluster.foreign(4n), ['b']);
+    expect(cluster.holds()).toEqual(all(PAUSED, 4));
+    cluster.show(cluster.secondSignersVote(4n), ['b']);
     cluster.witness(5n, ['b']);
     cluster.witness(50n, ['c']);
-    expect(cluster.chainRecords()).toEqual(all(PAUSED, 4));
+    expect(cluster.holds()).toEqual(all(PAUSED, 4));
     cluster.witness(5n, ['d']);
     cluster.run(50);
-    expect(cluster.chainRecords()).toEqual(all('-', 4));
+    expect(cluster.holds()).toEqual(all('-', 4));
   });
 
   it('takes a floor that cannot be read for a bad frame', () => {
@@ -260,17 +256,17 @@ describe('resume', () => {
     const resumed = encodeMarkRecord(floorMark(10n, CHAIN, 0)).slice(0, 9);
     cluster.deliver('c', 'a', noteFrame({ pause: { chainId: CHAIN, resumed } }));
     expect(cluster.member('a').events.at(-1)).toMatchObject({ kind: 'bad-frame' });
-    expect(cluster.chainRecords()).toEqual(all(PAUSED));
+    expect(cluster.holds()).toEqual(all(PAUSED));
   });
 });
 
 describe('a cluster that stands by', () => {
   it('signs nothing, takes the old signer for no second one, and signs the first height above the floor', () => {
     const cluster = new SeeingCluster(THREE, 2).withNewStores(true);
-    cluster.show(cluster.foreign(5000n, -60_000));
-    cluster.show(cluster.foreign(5001n));
+    cluster.show(cluster.secondSignersVote(5000n, -60_000));
+    cluster.show(cluster.secondSignersVote(5001n));
     cluster.restart();
-    expect(cluster.chainRecords()).toEqual(all('standby'));
+    expect(cluster.holds()).toEqual(all('standby'));
     expect(cluster.answer('a', cluster.precommit(5002n))).toMatchObject({
       message: expect.stringMatching(/stands by/),
     });
@@ -278,22 +274,22 @@ describe('a cluster that stands by', () => {
     expect(cluster.resume('a', 5004n)).toBeUndefined();
     cluster.own('b', 5006n);
     cluster.restart();
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 });
 
 describe('a new store', () => {
   it('raises its mark to a signature that the chain shows, and holds the chain', () => {
     const cluster = new SeeingCluster(THREE, 2).withNewStores(false);
-    cluster.show(cluster.foreign(70n, -60_000));
-    expect(cluster.chainRecords()).toEqual(all(PAUSED));
+    cluster.show(cluster.secondSignersVote(70n, -60_000));
+    expect(cluster.holds()).toEqual(all(PAUSED));
     expect(THREE.map((name) => cluster.core(name).status().chains[0].mark.height)).toEqual([70n, 70n, 70n]);
   });
 
   it('ignores an old signature above a chain that is live', () => {
     const cluster = new SeeingCluster(THREE, 2).withNewStores(false);
     cluster.witness(0n);
-    cluster.show(cluster.foreign(70n, -60_000));
+    cluster.show(cluster.secondSignersVote(70n, -60_000));
     cluster.own('a', 1n);
   });
 });
@@ -302,9 +298,9 @@ it('a signature from before its chain was added holds the chain', () => {
   const cluster = signing();
   const { limits, rawBytes } = cluster.core('a').signedChain(CHAIN) ?? expect.fail();
   for (const name of THREE) cluster.input(name, (core) => core.removeChain(CHAIN));
-  const earlier = cluster.foreign(5n);
+  const earlier = cluster.secondSignersVote(5n);
   cluster.run(1000);
   for (const name of THREE) cluster.input(name, (core) => core.setChain({ chainId: CHAIN, limits, rawBytes }));
   cluster.show(earlier);
-  expect(cluster.chainRecords()).toEqual(all(PAUSED));
+  expect(cluster.holds()).toEqual(all(PAUSED));
 });

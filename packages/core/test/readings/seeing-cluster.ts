@@ -41,7 +41,7 @@ export class SeeingCluster extends EpochCluster {
   }
 
   /** Another signer with the whole key does. */
-  foreign(height: bigint, laterMs = 1): Shown {
+  secondSignersVote(height: bigint, laterMs = 1): Shown {
     const signBytes = this.precommit(height, laterMs);
     return { signBytes, signature: this.signElsewhere(signBytes) };
   }
@@ -53,17 +53,23 @@ export class SeeingCluster extends EpochCluster {
 
   witness(height: bigint, names = this.up): void {
     for (const name of names)
-      this.input(name, (core) => core.witnessed(CHAIN, { readings: [{ height, ageMs: 0 }], blockMs: 1000 }));
+      this.input(name, (core) => core.heightsSeen(CHAIN, { readings: [{ height, ageMs: 0 }], blockMs: 1000 }));
   }
 
   resume(name: string, height: bigint): string | undefined {
-    const problem = this.input(name, (core) => core.resume(floorMark(height, CHAIN, START_MS + this.nowMs), () => {}));
+    const claim = { floor: floorMark(height, CHAIN, START_MS + this.nowMs) };
+    let problem: string | undefined;
+    this.input(name, (core) =>
+      core.order({ kind: 'resume', chainId: CHAIN, hold: undefined, claim }, (outcome) => {
+        if (outcome.kind === 'refused') problem = outcome.text;
+      }),
+    );
     this.run(50);
     return problem;
   }
 
   /** For each cosigner that is up: why it holds back, or `-`. */
-  chainRecords(): string[] {
+  holds(): string[] {
     return this.up.map((name) => this.core(name).status().chains[0]?.pause?.cause ?? '-');
   }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { livesRecord } from '../../src/signing/storage/lives-record.js';
+import { resetsRecord } from '../../src/signing/storage/resets-record.js';
 import { CHAIN, START_MS } from '../epochs/epoch-cluster.js';
 import { all, FOUR, signing, standingBy, THREE } from '../holds/operated-cluster.js';
 
@@ -8,7 +8,7 @@ const HELD = 'second-signer';
 /** All cosigners stop, and another signer votes at height 5. */
 function outage(cluster) {
   for (const name of cluster.up) cluster.kill(name);
-  const vote = cluster.foreign(5n);
+  const vote = cluster.secondSignersVote(5n);
   cluster.run(1000);
   return vote;
 }
@@ -27,7 +27,7 @@ describe('a vote that was made while the cosigners were down', () => {
     const vote = outage(cluster);
     start(cluster, names);
     cluster.show(vote, ['c']);
-    expect(cluster.chainRecords()).toEqual(all(HELD, names.length));
+    expect(cluster.holds()).toEqual(all(HELD, names.length));
     expect(cluster.answer('a', cluster.precommit(6n)).kind).toBe('denied');
     for (const name of ['a', 'b']) cluster.release(name, 7n);
     cluster.restart();
@@ -42,7 +42,7 @@ describe('a vote that was made while the cosigners were down', () => {
     cluster.show(vote);
     cluster.run(15_000);
     start(cluster, ['b']);
-    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
+    expect(cluster.holds()).toEqual(all(HELD, 2));
   });
 
   it('holds it although each cosigner has seen it alone, and no endpoint shows it after a restart', () => {
@@ -55,7 +55,7 @@ describe('a vote that was made while the cosigners were down', () => {
       cluster.kill(name);
     }
     start(cluster, THREE);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it('holds it after a recovery below that vote, if it was seen before the stores met', () => {
@@ -65,7 +65,7 @@ describe('a vote that was made while the cosigners were down', () => {
     cluster.show(vote);
     cluster.recover('b', 3n, ['c']);
     cluster.run(1000);
-    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
+    expect(cluster.holds()).toEqual(all(HELD, 2));
   });
 
   it('holds it beside a live endpoint that lags', () => {
@@ -74,36 +74,39 @@ describe('a vote that was made while the cosigners were down', () => {
     start(cluster, THREE);
     cluster.witness(1n);
     cluster.show(vote);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
-  it.each([0, 1])('does not count far above the chain in life %i, also when the endpoints fail later', (life) => {
-    const cluster = signing();
-    const vote = cluster.foreign(5000n);
-    outage(cluster);
-    const lives = { life, others: new Map(), resetMs: START_MS - 3_600_000, floor: 0n, batches: 0 };
-    if (life > 0) for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
-    start(cluster, THREE);
-    cluster.witness(1n, ['a', 'b']);
-    cluster.show(vote, ['c']);
-    cluster.run(12_000);
-    expect(cluster.chainRecords()).toEqual(all('-'));
-  });
+  it.each([0, 1])(
+    'does not count far above the chain under reset number %i, also when the endpoints fail later',
+    (resetNumber) => {
+      const cluster = signing();
+      const vote = cluster.secondSignersVote(5000n);
+      outage(cluster);
+      const resets = { resetNumber, others: new Map(), resetMs: START_MS - 3_600_000, floor: 0n, batches: 0 };
+      if (resetNumber > 0) for (const name of THREE) cluster.member(name).disk.push(resetsRecord(CHAIN, resets));
+      start(cluster, THREE);
+      cluster.witness(1n, ['a', 'b']);
+      cluster.show(vote, ['c']);
+      cluster.run(12_000);
+      expect(cluster.holds()).toEqual(all('-'));
+    },
+  );
 
   it('holds a chain that was reset long ago', () => {
     const cluster = signing();
     const vote = outage(cluster);
-    const lives = { life: 1, others: new Map(), resetMs: START_MS - 3_600_000, floor: 0n, batches: 0 };
-    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    const resets = { resetNumber: 1, others: new Map(), resetMs: START_MS - 3_600_000, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(resetsRecord(CHAIN, resets));
     start(cluster, THREE);
     cluster.show(vote, ['c']);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it("does not count if it is dated long before the cluster's own lower vote", () => {
     const cluster = signing();
     cluster.restart();
-    cluster.show(cluster.foreign(5n, -3_600_000));
+    cluster.show(cluster.secondSignersVote(5n, -3_600_000));
     cluster.own('a', 2n);
   });
 
@@ -131,7 +134,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
 
   function votesLater(cluster, height, aheadMs = -100) {
     cluster.run(4000);
-    const vote = cluster.foreign(height, aheadMs);
+    const vote = cluster.secondSignersVote(height, aheadMs);
     cluster.show(vote, ['a']);
     return vote;
   }
@@ -139,11 +142,11 @@ describe('a vote below a floor that is ahead of the chain', () => {
   it('holds the chain if it was made after the resume, also when the cosigners have restarted since', () => {
     const cluster = waiting();
     cluster.run(4000);
-    const vote = cluster.foreign(10n);
+    const vote = cluster.secondSignersVote(10n);
     cluster.run(100);
     cluster.restart();
     cluster.show(vote, ['b']);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it('holds it with a member that has followed the resume only after that vote', () => {
@@ -154,17 +157,17 @@ describe('a vote below a floor that is ahead of the chain', () => {
     votesLater(cluster, 10n);
     start(cluster, ['b']);
     cluster.run(1000);
-    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
+    expect(cluster.holds()).toEqual(all(HELD, 2));
   });
 
   it('holds it if that vote came while the resume was only an offer', () => {
     const cluster = signing(FOUR, 3);
     for (const name of ['a', 'b']) cluster.pause(name);
     expect(cluster.release('a', 50n).code).toBe('UNCONFIRMED');
-    cluster.show(cluster.foreign(48n, -100));
+    cluster.show(cluster.secondSignersVote(48n, -100));
     cluster.witness(50n);
     cluster.run(1500);
-    expect(cluster.chainRecords()).toEqual(all(HELD, 4));
+    expect(cluster.holds()).toEqual(all(HELD, 4));
   });
 
   it('holds it although the command was repeated meanwhile', () => {
@@ -172,15 +175,15 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.run(4000);
     cluster.release('a', 50n);
     cluster.kill('c');
-    cluster.show(cluster.foreign(10n, -100));
-    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
+    cluster.show(cluster.secondSignersVote(10n, -100));
+    expect(cluster.holds()).toEqual(all(HELD, 2));
   });
 
   it("holds it after the signer's clock was far ahead for one vote", () => {
     const cluster = waiting();
-    cluster.show(cluster.foreign(9n, 3_600_000));
+    cluster.show(cluster.secondSignersVote(9n, 3_600_000));
     votesLater(cluster, 10n);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it('is not released by a member that knows only the refuted resume', () => {
@@ -188,7 +191,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.kill('c');
     votesLater(cluster, 10n);
     start(cluster, ['c']);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it('is released by the same command again, also on a member that comes back held', () => {
@@ -199,9 +202,9 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.restart();
     start(cluster, ['c']);
     cluster.show(vote);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
     votesLater(cluster, 20n);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it('holds new members too', () => {
@@ -218,27 +221,27 @@ describe('a vote below a floor that is ahead of the chain', () => {
     outage(cluster);
     for (const name of ['a', 'b']) cluster.recover(name, 50n, ['c']);
     votesLater(cluster, 10n);
-    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
+    expect(cluster.holds()).toEqual(all(HELD, 2));
   });
 
   it.each([0, 2500, 60_000])(
     'holds nothing if a lagging endpoint shows it late, with a clock %i ms ahead',
     (aheadMs) => {
       const cluster = waiting();
-      const votes = [cluster.foreign(9n, aheadMs - 5000), cluster.foreign(10n, aheadMs)];
+      const votes = [cluster.secondSignersVote(9n, aheadMs - 5000), cluster.secondSignersVote(10n, aheadMs)];
       cluster.run(20_000);
       for (const vote of votes) {
         cluster.show(vote);
         cluster.run(5000);
       }
-      expect(cluster.chainRecords()).toEqual(all('-'));
+      expect(cluster.holds()).toEqual(all('-'));
     },
   );
 
   it('holds the chain if a signer whose clock is ahead goes on', () => {
     const cluster = waiting();
     for (let height = 10n; height < 20n; height++) votesLater(cluster, height, 60_000);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it("holds nothing if it is the cluster's own, with a date that was in the future", () => {
@@ -250,14 +253,14 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.restart();
     cluster.run(15_000);
     cluster.show(vote);
-    expect(cluster.chainRecords()).toEqual(all('-'));
+    expect(cluster.holds()).toEqual(all('-'));
   });
 });
 
 describe('a vote that only another member has seen', () => {
   it('refutes the floor of a resume', () => {
     const cluster = standingBy();
-    cluster.show(cluster.foreign(20n), ['c']);
+    cluster.show(cluster.secondSignersVote(20n), ['c']);
     expect(cluster.release('a', 19n)).toMatchObject({ code: 'SIGNED_ABOVE' });
     expect(cluster.release('a', 20n).kind).toBe('done');
   });
@@ -265,19 +268,19 @@ describe('a vote that only another member has seen', () => {
   it('holds the chain at once when the entries of the others come back', () => {
     const cluster = signing();
     cluster.unlist(['a', 'b'], { isInvalid: true });
-    cluster.show(cluster.foreign(20n), ['c']);
+    cluster.show(cluster.secondSignersVote(20n), ['c']);
     cluster.list(['a', 'b']);
-    expect(cluster.chainRecords()).toEqual(all(HELD));
+    expect(cluster.holds()).toEqual(all(HELD));
   });
 
   it('holds the chain when that member comes back after the resume', () => {
     const cluster = standingBy();
-    const vote = cluster.foreign(20n);
+    const vote = cluster.secondSignersVote(20n);
     cluster.kill('c');
     cluster.release('a', 19n);
     cluster.start('c');
     cluster.show(vote, ['c']);
     cluster.run(1000);
-    expect(cluster.chainRecords().slice(0, 2)).toEqual(all(HELD, 2));
+    expect(cluster.holds().slice(0, 2)).toEqual(all(HELD, 2));
   });
 });

@@ -127,7 +127,9 @@ export function logOf(
 ): Partial<RestoredStore> {
   const all = [
     ...intents.flatMap(({ signBytes }) => (signBytes === undefined ? [] : encodeIntent(signBytes))),
-    ...results.map((each) => encodeResult({ ...each, extensionHash: NOTHING, extensionSignature: NOTHING })),
+    ...results.map((each) =>
+      encodeResult({ ...each, life: each.resetNumber, extensionHash: NOTHING, extensionSignature: NOTHING }),
+    ),
   ];
   const entries = all.map((data, at) => ({ index: BigInt(at + 1), term: 1n, data }));
   return { raft: { hardState: { term: 1n, vote: undefined, commit: 0n }, snapshot: undefined, entries } };

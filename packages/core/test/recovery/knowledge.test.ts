@@ -6,9 +6,10 @@ import { expect, it } from 'vitest';
 import { knowledgeOf } from '../../src/recovery/knowledge.js';
 import {
   decodeKnowledge,
+  decodeKnownRecords,
   encodeKnowledge,
+  encodeKnownRecords,
   KNOWLEDGE_BYTES_MAX,
-  KnowledgeError,
 } from '../../src/recovery/knowledge-codec.js';
 import { INTENTS_MAX } from '../../src/recovery/known-chains.js';
 import { beginBudget } from '../../src/signing/signer/height-budget.js';
@@ -45,6 +46,25 @@ it('comes back as it was sent, and gives the same bytes again', () => {
   expect(encodeKnowledge(decodeText(text))).toEqual(encodeKnowledge(home));
 });
 
+it('keeps the spelling of the fields that backups have stored', () => {
+  const vote = { signBytes: 'AQ==', signature: btoa('s'.repeat(64)) };
+  const stored = [
+    {
+      chainId: 'one',
+      life: 2,
+      resetMs: 5,
+      earlier: [{ life: 1, height: '9' }],
+      number: 0,
+      foreign: vote,
+      withdrawn: ['7'],
+    },
+  ];
+  const knownRecords = decodeKnownRecords(stored) ?? [];
+  expect(knownRecords).toMatchObject([{ resetNumber: 2, provenVote: {}, correctedFloors: [7n] }]);
+  expect(JSON.stringify(encodeKnownRecords(knownRecords))).toBe(JSON.stringify(stored));
+  expect(JSON.parse(new TextDecoder().decode(encodeKnowledge({ ...home, knownRecords }))).standings).toEqual(stored);
+});
+
 it.each([
   ['no JSON', /.$/, ''],
   ['an unknown field', '"hasStore"', '"other":1,"hasStore"'],
@@ -60,7 +80,7 @@ it.each([
   ['too many bytes', /$/, ' '.repeat(KNOWLEDGE_BYTES_MAX)],
 ])('is refused with %s', (_name, found, put) => {
   expect(text.replace(found, put)).not.toBe(text);
-  expect(() => decodeText(text.replace(found, put))).toThrow(KnowledgeError);
+  expect(() => decodeText(text.replace(found, put))).toThrow('KNOWLEDGE_MALFORMED');
 });
 
 it('stays small however long the log is', () => {

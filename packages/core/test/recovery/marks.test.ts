@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { PlannedChain } from '../../src/recovery/outcome.js';
 import { planRecovery } from '../../src/recovery/plan-recovery.js';
 import type { ClaimedSignature, HomeContents } from '../../src/recovery/types.js';
-import { FIRST_LIFE } from '../../src/signing/resets/chain-lives.js';
+import { NEVER_RESET } from '../../src/signing/resets/chain-resets.js';
 import { beginBudget } from '../../src/signing/signer/height-budget.js';
 import type { RestoredStore } from '../../src/signing/storage/records.js';
 import {
@@ -161,13 +161,13 @@ describe('at a halted height', () => {
 });
 
 describe('after a reset of the chain', () => {
-  const reset = { lives: new Map([['one', { ...FIRST_LIFE, life: 1 }]]) };
+  const reset = { resets: new Map([['one', { ...NEVER_RESET, resetNumber: 1 }]]) };
   const heightOf = (...homes: HomeContents[]) => planOf(pooled(homes, { height: 7n })).chains[0]?.mark.height;
 
   it('old votes refute a height until the operator says that the chain has begun again', () => {
-    const old = new Map([['one', { ...FIRST_LIFE, life: 1, others: new Map([[0, prevote]]) }]]);
+    const old = new Map([['one', { ...NEVER_RESET, resetNumber: 1, others: new Map([[0, prevote]]) }]]);
     for (const b of [
-      survivor('b', { lives: old }),
+      survivor('b', { resets: old }),
       survivor('b', { ...reset, ...logOf([signatureOf(prevote)]) }),
       inHistory(survivor('b', reset), signatureOf(prevote)),
       survivor('b', { marks: [prevote] }),
@@ -179,8 +179,8 @@ describe('after a reset of the chain', () => {
   });
 
   it('the history from before it does not count once there are later votes, also after a recovery', () => {
-    const lives = new Map([['one', { ...FIRST_LIFE, life: 1, resetMs: 2000 }]]);
-    const before = survivor('a', { lives });
+    const resets = new Map([['one', { ...NEVER_RESET, resetNumber: 1, resetMs: 2000 }]]);
+    const before = survivor('a', { resets });
     const recovered = written(before, planOf(pooled([before, survivor('b', reset)], { height: 5n })), 'started');
     const kindWith = (...signatures: ClaimedSignature[]) =>
       pooled([{ ...recovered, history: { place: 'audit', signatures } }, survivor('b')], { height: 7n }).kind;
@@ -194,8 +194,8 @@ describe('after a reset of the chain', () => {
   });
 
   it('a reset by mistake does not hide the vote at a halted height', () => {
-    const lives = new Map([['one', { ...FIRST_LIFE, life: 1, others: new Map([[0, markAt(8n)]]) }]]);
-    expect(heightOf(survivor('a', { lives }), survivor('b'))).toBe(8n);
+    const resets = new Map([['one', { ...NEVER_RESET, resetNumber: 1, others: new Map([[0, markAt(8n)]]) }]]);
+    expect(heightOf(survivor('a', { resets }), survivor('b'))).toBe(8n);
   });
 
   it('a store from before a recovery does not overrule a recovered one by its number', () => {
@@ -225,7 +225,7 @@ describe('after a reset of the chain', () => {
   });
 
   it('new votes refute a height, and one reset by mistake hides no vote', () => {
-    const signed = inHistory(survivor('a', reset), { ...signatureOf(prevote), life: 1 });
+    const signed = inHistory(survivor('a', reset), { ...signatureOf(prevote), resetNumber: 1 });
     for (const homes of [
       [signed, survivor('b', reset)],
       [survivor('a', reset), survivor('b', { marks: [prevote] })],

@@ -3,14 +3,14 @@ import { expect, it } from 'vitest';
 import { Admission } from '../../src/gen/cosigner/cosigner.js';
 import { pauseStopped } from '../../src/recovery/pause.js';
 import { NO_EPOCH } from '../../src/signing/epoch.js';
-import { FIRST_LIFE, withoutResets } from '../../src/signing/resets/chain-lives.js';
+import { NEVER_RESET, withoutResets } from '../../src/signing/resets/chain-resets.js';
 import { type ChainRecord, NO_RECORD } from '../../src/signing/storage/chain-record.js';
 import { dumpRecords, type RestoredStore } from '../../src/signing/storage/records.js';
 import { foldRecords } from '../../src/signing/storage/replay.js';
 import { KEY, markAt, NOW_MS, planOf, pooled, survivor, written } from './homes.js';
 
 const SIGNING: ChainRecord = { ...NO_RECORD, hold: undefined, number: 50, entry: 'listed', keys: [KEY] };
-const RESET = { ...FIRST_LIFE, life: 2, resetMs: 5000, batches: 2, others: new Map([[1, markAt(900n)]]) };
+const RESET = { ...NEVER_RESET, resetNumber: 2, resetMs: 5000, batches: 2, others: new Map([[1, markAt(900n)]]) };
 
 function storeWith(part: Partial<RestoredStore> = {}): RestoredStore {
   return foldRecords(dumpRecords({ ...foldRecords([]), chainRecords: new Map([['one', SIGNING]]), ...part }));
@@ -26,13 +26,13 @@ it('keeps the mark, what it covers, the height budget and the resets', () => {
   const store = storeWith({
     marks: [floorMark(80n, 'one', 1)],
     heights: new Map([['one', { height: 7n, timeMs: 9, pace: 3 }]]),
-    lives: new Map([['one', RESET]]),
-    chainRecords: new Map([['one', { ...SIGNING, life: 2, covers: { mark: markAt(7n), floors: [] } }]]),
+    resets: new Map([['one', RESET]]),
+    chainRecords: new Map([['one', { ...SIGNING, resetNumber: 2, covers: { mark: markAt(7n), floors: [] } }]]),
   });
-  expect(pauseStopped(store, 'one', NOW_MS)).toMatchObject({ mark: { height: 80n }, life: 2 });
+  expect(pauseStopped(store, 'one', NOW_MS)).toMatchObject({ mark: { height: 80n }, resetNumber: 2 });
   expect(paused(store)).toEqual({
     ...store,
-    lives: new Map([['one', { ...store.lives?.get('one'), batches: 3 }]]),
+    resets: new Map([['one', { ...store.resets?.get('one'), batches: 3 }]]),
     chainRecords: new Map([['one', { ...store.chainRecords?.get('one'), hold: 'operator', number: NOW_MS }]]),
   });
 });
@@ -51,7 +51,7 @@ it('a store without chain records is still upgraded at its next start', () => {
 });
 
 it('a second recovery still finds the votes of a retired store', () => {
-  const homes = ['a', 'b'].map((name) => survivor(name, { lives: new Map([['one', RESET]]), marks: [markAt(70n)] }));
+  const homes = ['a', 'b'].map((name) => survivor(name, { resets: new Map([['one', RESET]]), marks: [markAt(70n)] }));
   const plan = planOf(pooled(homes, { height: 7700n }));
   const again = homes
     .map((home) => written(home, plan))

@@ -4,24 +4,24 @@ import { generateKeyPairSync } from 'node:crypto';
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import type { Attendance } from '../../src/recovery/attendance.js';
-import { copyOf, hasSeat } from '../../src/recovery/copies.js';
+import { copyOf, hasSeat } from '../../src/recovery/attendance.js';
 import { knowledgeOf } from '../../src/recovery/knowledge.js';
 import { digestOf } from '../../src/recovery/known-chains.js';
 import { bystandersSuffice, judgeOutside } from '../../src/recovery/outside.js';
 import { carriedChains } from '../../src/recovery/recovered-chains.js';
 import { type RecordCarrying, recoveredRecord } from '../../src/recovery/recovered-holds.js';
-import { recoveredLives } from '../../src/recovery/recovered-lives.js';
 import {
-  inLastLife,
   markAfter,
   tooLow,
+  underLastResetNumber,
   type Witness,
   warningsOf,
   witnessesByChain,
 } from '../../src/recovery/recovered-marks.js';
 import { recoveredRecords } from '../../src/recovery/recovered-records.js';
+import { recoveredResets } from '../../src/recovery/recovered-resets.js';
 import type { ResetEvidence } from '../../src/recovery/reset-evidence.js';
-import type { ChainStanding, KnownStore } from '../../src/recovery/types.js';
+import type { KnownRecord, KnownStore } from '../../src/recovery/types.js';
 import { NO_EPOCH } from '../../src/signing/epoch.js';
 import { foldRecords } from '../../src/signing/storage/replay.js';
 import {
@@ -45,31 +45,31 @@ import {
 const chainId = 'one';
 const CHAIN = { chainId, key: KEY, nextKey: undefined, holders: [] };
 const CARRYING = { chainId, margin: 0, wallMs: NOW_MS };
-const PLAIN: ChainStanding = { chainId, life: 0, resetMs: 0, earlier: [], number: 0 };
+const PLAIN: KnownRecord = { chainId, resetNumber: 0, resetMs: 0, earlier: [], number: 0 };
 const floor = (height: bigint, timeMs = NOW_MS) => floorMark(height, chainId, timeMs);
 const bare = (height: bigint, timeMs = NOW_MS): MarkRecord => ({ ...floor(height, timeMs), round: 0 });
 const knows = (more: Partial<Witness> = {}): Witness => ({
   chainId,
   cosigner: 'a',
   epoch: 1,
-  standing: undefined,
+  knownRecord: undefined,
   keys: [],
   signed: [],
   intents: [],
   ...more,
 });
-const says = (standing: Partial<ChainStanding> = {}, more: Partial<Witness> = {}) =>
-  knows({ standing: { ...PLAIN, ...standing }, ...more });
+const says = (knownRecord: Partial<KnownRecord> = {}, more: Partial<Witness> = {}) =>
+  knows({ knownRecord: { ...PLAIN, ...knownRecord }, ...more });
 const voted = (mark: MarkRecord, more: Partial<Witness> = {}) => knows({ signed: [{ mark }], ...more });
 
 describe('a recovered record', () => {
   const liar = { margin: 1 };
-  const granted = { grant: { kind: 'granted', floor: floor(77n), withdrawn: [], warnings: [] } } as const;
+  const granted = { grant: { kind: 'granted', floor: floor(77n), correctedFloors: [], warnings: [] } } as const;
   const paused = says({ hold: 'operator', number: 3 });
   const unclaimed = says({ hold: 'new' });
-  const foreign = signatureOf(markAt(90n));
-  const proven = { foreign: { signature: foreign.signature }, isEveryKey: false };
-  const unproven = { foreign: undefined, isEveryKey: false };
+  const provenVote = signatureOf(markAt(90n));
+  const proven = { provenVote: { signature: provenVote.signature }, isEveryKey: false };
+  const unproven = { provenVote: undefined, isEveryKey: false };
   const stray = Uint8Array.from(
     Buffer.from(generateKeyPairSync('ed25519').publicKey.export({ format: 'jwk' }).x ?? '', 'base64url'),
   );
@@ -80,6 +80,8 @@ describe('a recovered record', () => {
       granted,
       { hold: undefined },
     ],
+    ['is paused on the word of the operator', [knows()], { ...granted, isHeld: true }, { hold: 'operator', number: 1 }],
+    ['numbers that pause above the last resume', [says({ number: 3 })], { ...granted, isHeld: true }, { number: 4 }],
     ['keeps a stand-by', [says({ hold: 'standby', number: 2 })], granted, { hold: 'standby', number: 2 }],
     [
       'keeps a pause beside the later hold of a recovery',
@@ -110,36 +112,46 @@ describe('a recovered record', () => {
     ['holds a new chain that no home signs', [unclaimed, says({ hold: 'recovery' })], granted, { hold: 'standby' }],
     [
       'keeps a corrected floor that enough homes know',
-      [[5n, 7n], [9n], [7n]].map((withdrawn) => says({ withdrawn })),
+      [[5n, 7n], [9n], [7n]].map((correctedFloors) => says({ correctedFloors })),
       liar,
-      { withdrawn: [7n] },
+      { correctedFloors: [7n] },
     ],
-    ['drops a corrected floor of another life', [says({ withdrawn: [9n] })], { life: 1 }, { withdrawn: [] }],
+    [
+      'drops a corrected floor of another reset number',
+      [says({ correctedFloors: [9n] })],
+      { resetNumber: 1 },
+      { correctedFloors: [] },
+    ],
     ['knows from one home that the entry was gone', [says(), says({ isGone: true })], {}, { entry: 'gone' }],
     [
       'keeps the highest vote of a second signer',
-      [says({ foreign: signatureOf(markAt(80n)) }), says({ foreign })],
+      [says({ provenVote: signatureOf(markAt(80n)) }), says({ provenVote })],
       {},
       proven,
     ],
     [
       'keeps one beside a forged one',
-      [says({ foreign: { ...foreign, signature: new Uint8Array(64) } }), says({ foreign })],
+      [says({ provenVote: { ...provenVote, signature: new Uint8Array(64) } }), says({ provenVote })],
       {},
       proven,
     ],
-    ['keeps one of the next key', [says({ foreign })], { keys: [stray, KEY] }, proven],
-    ['keeps one of a chain without shares', [says({ foreign }, { keys: [KEY] })], { keys: [] }, proven],
+    ['keeps one of the next key', [says({ provenVote })], { keys: [stray, KEY] }, proven],
+    ['keeps one of a chain without shares', [says({ provenVote }, { keys: [KEY] })], { keys: [] }, proven],
     [
       'keeps one from before a reset that only a possible liar knows',
-      [says({ foreign }), says({ life: 1 })],
+      [says({ provenVote }), says({ resetNumber: 1 })],
       liar,
       proven,
     ],
-    ['drops one from before a sure reset', [says({ foreign }), says({ life: 1 })], {}, unproven],
-    ['drops one of another key', [says({ foreign }, { keys: [KEY] })], { keys: [stray] }, unproven],
-    ['drops one of another chain', [says({ foreign })], { chainId: 'two' }, unproven],
-    ['drops one that cannot be read', [says({ foreign: { ...foreign, signBytes: Uint8Array.of(1) } })], {}, unproven],
+    ['drops one from before a sure reset', [says({ provenVote }), says({ resetNumber: 1 })], {}, unproven],
+    ['drops one of another key', [says({ provenVote }, { keys: [KEY] })], { keys: [stray] }, unproven],
+    ['drops one of another chain', [says({ provenVote })], { chainId: 'two' }, unproven],
+    [
+      'drops one that cannot be read',
+      [says({ provenVote: { ...provenVote, signBytes: Uint8Array.of(1) } })],
+      {},
+      unproven,
+    ],
     [
       'has the key of the latest home that knows one',
       [knows({ epoch: 2 }), knows({ keys: [stray] })],
@@ -155,31 +167,35 @@ describe('a recovered record', () => {
     ],
     ['goes on to the next key if the shares have', [knows({ keys: [stray, KEY] })], {}, { keys: [KEY] }],
   ])('%s', (_, witnesses, more, expected) => {
-    const carrying = { ...CARRYING, life: 0, keys: [KEY], grant: undefined, verify: deps.verify, ...more };
+    const carrying = { ...CARRYING, resetNumber: 0, keys: [KEY], grant: undefined, verify: deps.verify, ...more };
     expect(recoveredRecord(witnesses, carrying)).toMatchObject(expected);
   });
 });
 
-describe('the recovered lives', () => {
+describe('the recovered reset numbers', () => {
   it.each<[string, Witness[], [number, MarkRecord][]]>([
     [
-      'keep the highest vote of an earlier life',
-      [voted(bare(9n), { life: 1 }), voted(bare(8n), { life: 1 })],
+      'keep the highest vote of an earlier reset number',
+      [voted(bare(9n), { resetNumber: 1 }), voted(bare(8n), { resetNumber: 1 })],
       [[1, floor(9n)]],
     ],
     [
-      'keep a floor in the life to which an older release was reset',
+      'keep a floor under the reset number to which an older release was reset',
       [knows({ isResetSince: true, floor: floor(9n) })],
       [[1, floor(9n)]],
     ],
-    ['have no mark for a life without one, or for a later life', [says({ earlier: [{ life: 3, height: 9n }] })], []],
+    [
+      'have no mark for a reset number without one, or for a later reset number',
+      [says({ earlier: [{ resetNumber: 3, height: 9n }] })],
+      [],
+    ],
   ])('%s', (_, witnesses, marks) => {
-    const { others, resetMs } = recoveredLives(witnesses, CARRYING, 2);
+    const { others, resetMs } = recoveredResets(witnesses, CARRYING, 2);
     expect([[...others], resetMs]).toEqual([marks, 0]);
   });
 
-  it('have no date of a reset in the first life', () => {
-    expect(recoveredLives([says({ resetMs: 5 })], CARRYING).resetMs).toBe(0);
+  it('have no date of a reset under reset number 0', () => {
+    expect(recoveredResets([says({ resetMs: 5 })], CARRYING).resetMs).toBe(0);
   });
 });
 
@@ -198,7 +214,11 @@ describe('the chains of a recovery', () => {
     ['take no far height by a flag that names another', { tip: 5n, farAbove: 9n }, 'ABOVE_CHAIN'],
   ])('%s', (_, shown, code) => {
     const expected = code === undefined ? { otherMarks: [] } : { kind: 'height-refuted', refusal: { code } };
-    expect(carry({ one: [says({ life: 1, resetMs: 5 })] }, shown)).toMatchObject(expected);
+    expect(carry({ one: [says({ resetNumber: 1, resetMs: 5 })] }, shown)).toMatchObject(expected);
+  });
+
+  it('have no mark of a chain that has none', () => {
+    expect(carry({ two: [says()] })).toMatchObject({ otherMarks: [] });
   });
 
   it('take a far height that is one of several accepted ones', () => {
@@ -217,12 +237,12 @@ describe('the chains of a recovery', () => {
     if ('kind' in carried) throw new Error(carried.kind);
     expect([...carried.records.keys()]).toEqual([chainId, 'both', 'a1', 'b1', 'a2']);
     expect(carried.records.get(chainId)?.keys).toEqual([KEY]);
-    expect(carried.lives.size).toBe(0);
+    expect(carried.resets.size).toBe(0);
   });
 
-  it('include one of which a home has only a standing', () => {
-    const home = { ...knowledgeOf(backup('a'), deps), chains: [], standings: [PLAIN] };
-    expect(witnessesByChain([home]).get(chainId)).toMatchObject([{ standing: PLAIN, signed: [], intents: [] }]);
+  it('include one of which a home has only a record', () => {
+    const home = { ...knowledgeOf(backup('a'), deps), chains: [], knownRecords: [PLAIN] };
+    expect(witnessesByChain([home]).get(chainId)).toMatchObject([{ knownRecord: PLAIN, signed: [], intents: [] }]);
   });
 });
 
@@ -235,12 +255,12 @@ describe('the votes of the homes', () => {
   it('are put down to a reset only if all that refute are from before it', () => {
     const refusal = (other: Witness) => tooLow(CHAIN, 77n, [voted(bare(90n)), { ...other, cosigner: 'b' }], deps);
     expect(refusal(knows({ isResetSince: true }))).toMatchObject({ isBeforeReset: true });
-    expect(refusal(voted(bare(90n), { life: 1 }))).toMatchObject({ isBeforeReset: false });
+    expect(refusal(voted(bare(90n), { resetNumber: 1 }))).toMatchObject({ isBeforeReset: false });
   });
 
   it('are of an ended chain as soon as one home has signed after the reset', () => {
-    const reset = [knows({ life: 1 }), voted(bare(5n), { life: 1 })];
-    expect(inLastLife([voted(bare(90n)), ...reset], FIRST, {})).toEqual(reset);
+    const reset = [knows({ resetNumber: 1 }), voted(bare(5n), { resetNumber: 1 })];
+    expect(underLastResetNumber([voted(bare(90n)), ...reset], FIRST, {})).toEqual(reset);
   });
 
   const trusting = { ...deps, verify: () => true };

@@ -9,9 +9,8 @@
 
 import { chmod } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { messageOf } from '@quorumsign/base';
+import { isProblem, messageOf, Problem } from '@quorumsign/base';
 import {
-  ConsoleError,
   checkAdminVersion,
   createBoundedServer,
   GIVEN_HEADER,
@@ -20,33 +19,26 @@ import {
   stopServer,
   VERSION_HEADER,
 } from '@quorumsign/net/http';
-import { type ConsoleStatus, renderStatus } from '../status/status.js';
+import { z } from 'zod';
+import type { StatusJson } from '../status/status-schema.js';
+
+/**
+ * Gets the request's JSON, and resolves with the answer's. Rejects with the problem.
+ *
+ * @param gone - aborts when the caller has hung up
+ * @param givenMs - when the operator gave the command
+ */
+export type Route = (body: unknown, gone: AbortSignal, givenMs: number) => Promise<unknown>;
 
 export interface AdminServerOptions {
   readonly socketPath: string;
-  readonly status: () => ConsoleStatus;
-  /** @returns undefined when the transfer has begun, else why it has not */
-  readonly transferLeadership: (to?: string) => string | undefined;
-  /**
-   * Reads the configuration again. Resolves with the changes, in words. Rejects with the problem.
-   */
-  readonly reload: () => Promise<readonly string[]>;
-  /**
-   * Accepts that a chain is at this height, whatever its pace was. Resolves when that is on disk.
-   * Rejects with the problem.
-   */
-  readonly allowJump: (chainId: string, height: bigint) => Promise<void>;
-  /**
-   * Further commands, by path. Each gets the request's JSON, and resolves with the answer's.
-   * Rejects with the problem. `gone` aborts when the caller has hung up. `givenMs` is when it began to ask.
-   */
-  readonly commands?: Readonly<
-    Record<string, (body: unknown, gone: AbortSignal, givenMs?: number) => Promise<unknown>>
-  >;
+  /** For `GET /status`. */
+  readonly status: () => StatusJson;
+  /** For `POST`, by path. */
+  readonly routes?: Readonly<Record<string, Route>>;
 }
 
-/** Longest request body. */
-/** The change of epoch of the largest cluster fits, in base64. */
+/** The longest request body. The change of epoch of the largest cluster fits, in base64. */
 export const BODY_BYTES_MAX: number = 1024 * 1024;
 /** `sun_path` of Linux has 108 bytes, with its final zero. A longer path would be cut silently. */
 const SOCKET_PATH_BYTES_MAX = 107;
@@ -59,13 +51,16 @@ interface Answer {
 /**
  * Starts listening. The socket file has mode 0600 from its first moment.
  *
- * @throws ConsoleError `LISTEN_FAILED`
+ * @throws Problem `LISTEN_FAILED`
  */
 export async function createAdminServer(options: AdminServerOptions): Promise<RunningServer> {
   const { socketPath } = options;
   if (Buffer.byteLength(socketPath) > SOCKET_PATH_BYTES_MAX) {
     const reason = `a path longer than ${SOCKET_PATH_BYTES_MAX} bytes (use a shorter --home)`;
-    throw new ConsoleError({ code: 'LISTEN_FAILED', address: socketPath, reason });
+    throw new Problem(
+      'LISTEN_FAILED',
+      `cannot listen on ${socketPath}: ${reason}; free that address or configure another`,
+    );
   }
   const server = createBoundedServer((request, response) => {
     void respond(options, request, response);
@@ -105,46 +100,18 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
   const { method, url } = request;
   const newer = checkAdminVersion(request, { sender: 'this command', receiver: 'the running cosigner' });
   if (newer !== undefined) return { status: 400, body: { error: newer.message } };
-  if (method === 'GET' && url === '/status') return { status: 200, body: renderStatus(options.status()) };
-  if (method === 'POST' && url === '/leader/transfer') {
-    const body = await readBody(request);
-    const to = body === undefined ? undefined : parseTransfer(body);
-    if (to === undefined) return { status: 400, body: { error: 'expected {} or {"to": NAME}' } };
-    const refusal = to.to === undefined ? options.transferLeadership() : options.transferLeadership(to.to);
-    return refusal === undefined ? { status: 200, body: { begun: true } } : { status: 409, body: { error: refusal } };
+  if (method === 'GET' && url === '/status') return { status: 200, body: options.status() };
+  const route = method === 'POST' && url !== undefined ? options.routes?.[url] : undefined;
+  if (route === undefined) return { status: 404, body: { error: `there is no route ${method} ${url}` } };
+  try {
+    const given = Number(request.headers[GIVEN_HEADER]);
+    return { status: 200, body: await route(await readBody(request), gone, Number.isNaN(given) ? Date.now() : given) };
+  } catch (error) {
+    if (error instanceof z.ZodError) return { status: 400, body: { error: z.prettifyError(error) } };
+    if (!isProblem(error, 'REFUSED')) return { status: 409, body: { error: messageOf(error) } };
+    // A reload that is refused for some chains has applied the rest.
+    return { status: 409, body: { error: error.text, code: error.facts.reason, changes: error.facts.changes } };
   }
-  if (method === 'POST' && url === '/config/reload') {
-    try {
-      return { status: 200, body: { changes: await options.reload() } };
-    } catch (error) {
-      // A reload that is refused for some chains has applied the rest.
-      const applied = error instanceof Error && 'changes' in error ? { changes: error.changes } : {};
-      return { status: 409, body: { error: messageOf(error), ...applied } };
-    }
-  }
-  if (method === 'POST' && url === '/state/allow-jump') {
-    const jump = parseJump(await readBody(request));
-    if (jump === undefined) return { status: 400, body: { error: 'expected {"chainId": ID, "height": "HEIGHT"}' } };
-    try {
-      await options.allowJump(jump.chainId, jump.height);
-      return { status: 200, body: { allowed: true } };
-    } catch (error) {
-      return { status: 409, body: { error: messageOf(error) } };
-    }
-  }
-  const command = method === 'POST' && url !== undefined ? options.commands?.[url] : undefined;
-  if (command !== undefined) {
-    try {
-      const given = Number(request.headers[GIVEN_HEADER]);
-      const givenMs = Number.isNaN(given) ? Date.now() : given;
-      return { status: 200, body: await command(await readBody(request), gone, givenMs) };
-    } catch (error) {
-      const coded = error instanceof Error && 'code' in error ? { code: String(error.code) } : {};
-      return { status: 409, body: { error: messageOf(error), ...coded } };
-    }
-  }
-  const known = 'GET /status, POST /leader/transfer, POST /config/reload or POST /state/allow-jump';
-  return { status: 404, body: { error: `expected ${known}` } };
 }
 
 /** @returns undefined for a body that is too long or broken */
@@ -165,19 +132,4 @@ async function readBody(request: IncomingMessage): Promise<unknown> {
   } catch {
     return undefined; // not JSON: the answer is 400, which says what was expected
   }
-}
-
-function parseTransfer(body: unknown): { readonly to?: string } | undefined {
-  if (typeof body !== 'object' || body === null || Array.isArray(body)) return undefined;
-  const keys = Object.keys(body);
-  if (keys.length === 0) return {};
-  if (keys.length !== 1 || !('to' in body) || typeof body.to !== 'string') return undefined;
-  return { to: body.to };
-}
-
-function parseJump(body: unknown): { readonly chainId: string; readonly height: bigint } | undefined {
-  if (typeof body !== 'object' || body === null || !('chainId' in body) || !('height' in body)) return undefined;
-  const { chainId, height } = body;
-  if (typeof chainId !== 'string' || typeof height !== 'string' || !/^[0-9]{1,19}$/.test(height)) return undefined;
-  return { chainId, height: BigInt(height) };
 }

@@ -86,17 +86,17 @@ export function memberCommands(
     show: async () => {
       // A member is backed up when its change has ended, and that backup must not have the old shares.
       for (const endMs = performance.now() + REMOVAL_MS_MAX; ; ) {
-        const [status, old] = [cosigner.epochStatus(), cosigner.oldShares?.()];
-        const isEnding = status.change === undefined && status.epoch.number > 0 && old?.areGoing === true;
+        const [status, old] = [cosigner.epochStatus(), cosigner.oldShares()];
+        const isEnding = status.change === undefined && status.epoch.number > 0 && old.areGoing === true;
         if (!isEnding || performance.now() >= endMs)
-          return { ...membersJson(name, status), isEnding, notDestroyed: old?.problem };
+          return { ...membersJson(name, status), isEnding, notDestroyed: old.problem };
         await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
       }
     },
     change: async (body) => {
       const { threshold, ...rest } = wanted.parse(body);
       assertHasKey();
-      await cosigner.assertNoKeyAside?.();
+      await cosigner.assertNoKeyAside();
       const { id, change } = cosigner.proposeChange({ ...rest, threshold });
       return { id, change: encodeChange(change) };
     },

@@ -1,16 +1,17 @@
 /** `POST /resume`: ends the hold of a chain, with a floor from the operator or the chain. The gate decides. */
 
+import { refused } from '@quorumsign/base';
 import { type ChainEvidence, type Claim, warningText } from '@quorumsign/core';
 import { addressOf } from '@quorumsign/home/keystore';
 import { decodeMarkRecord, floorMark, formatHrs, isFloor, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
-import { awaitQuiet, type QuietDeps } from '../chain/await-quiet.js';
-import { whyNoVotesAreDue } from '../chain/standing.js';
 import type { ChainView } from '../chain-watch/chain-watch.js';
-import type { Other } from '../cluster/others.js';
-import type { ConsoleStatus } from '../status/status.js';
-import { carryOut, type OrderDeps } from './carry-out.js';
+import type { Other } from '../peer-questions/others.js';
+import { awaitQuiet, type QuietDeps } from '../readings/await-quiet.js';
+import type { StatusJson } from '../status/status-schema.js';
+import { whyNoVotesAreDue } from '../status/validator-view.js';
 import { isOvertaken } from './overtaken.js';
+import { carryOut, type OrderDeps } from './pause.js';
 
 const bytes = z.base64().transform((text) => Uint8Array.from(Buffer.from(text, 'base64')));
 const height = z
@@ -43,7 +44,7 @@ export const resumedSchema = z.object({
 });
 
 export interface ResumeDeps extends OrderDeps, Pick<QuietDeps, 'watch' | 'clock' | 'now'> {
-  status(): Pick<ConsoleStatus, 'chains'>;
+  status(): Pick<StatusJson, 'chains'>;
   /** What the other cosigners say of themselves. */
   others(): Promise<readonly Other[]>;
   /** The operator has ended the command, and may start the other signer again. */
@@ -57,14 +58,14 @@ const LOOK_MS = 100;
 /** A careful operator adds a few heights to a floor. */
 const AHEAD_USUAL = 10n;
 
-/** @throws Error with the reason */
+/** @throws Problem `REFUSED` */
 export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<typeof resumedSchema>> {
   const { chainId, floor, proof, neverSigned, replaces, accepts, address } = bodySchema.parse(body);
   const key = keyNamed(chainId, address, deps);
   // The operator's word is about this hold, and not about one that comes during the wait.
   const { hold, wasHeld } = await carryOut({ kind: 'survey', chainId }, deps);
   if (wasHeld && deps.givenMs !== undefined && isOvertaken(hold, deps.givenMs, deps.now().getTime()))
-    throw new Error(
+    throw refused(
       `HELD_AGAIN: ${chainId} was paused after this command was given. Nothing was changed. Run this again only if no other signer has the key`,
     );
   const warnings: string[] = [];
@@ -75,7 +76,7 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
       proof: proof && { message: parseSignBytes(proof.signBytes), signature: proof.signature },
     };
   else if (wasHeld || replaces !== undefined) given = await fromChain(chainId, warnings, deps);
-  if (deps.signal.aborted) throw new Error('the command was ended');
+  if (deps.signal.aborted) throw refused('the command was ended');
   const claim = given && { ...given, replaces, accepts };
   const chain = viewEvidence(deps.watch.view(chainId));
   const wasPaused = wasHeld || statusOf(chainId, deps)?.pause !== undefined;
@@ -122,10 +123,10 @@ function statusOf(
 function keyNamed(chainId: string, address: string | undefined, deps: OrderDeps): Uint8Array | undefined {
   const chain = statusOf(chainId, deps);
   const key = chain?.rotation?.oldKey ?? chain?.publicKey;
-  if (address === undefined && chain?.pause?.cause === 'wrong-key') throw new Error(`WRONG_KEY: ${chain.pause.text}`);
+  if (address === undefined && chain?.pause?.cause === 'wrong-key') throw refused(`WRONG_KEY: ${chain.pause.text}`);
   if (address === undefined || key === undefined) return undefined;
   if (address.toUpperCase() === addressOf(key)) return key;
-  throw new Error(`WRONG_KEY: the key share of ${chainId} has the address ${addressOf(key)}. Nothing was changed`);
+  throw refused(`WRONG_KEY: the key share of ${chainId} has the address ${addressOf(key)}. Nothing was changed`);
 }
 
 /** @returns undefined if the cluster was resumed meanwhile */
@@ -162,7 +163,7 @@ async function fromChain(
       ? "That is the chain's newest height, from somebody else's node or an explorer"
       : 'If no other signer has run, that is the height that pause has printed';
   const retry = deps.watch.view(chainId) ? 'run this again. If the chain has halted, or no endpoint works, ' : '';
-  throw new Error(
+  throw refused(
     `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and ${retry}give its --state FILE, or --floor HEIGHT. ${whichHeight}`,
   );
 }

@@ -1,11 +1,10 @@
 /** The home that a backup would give, read in memory. */
 
 import { basename, dirname } from 'node:path';
-import { type HomeKnowledge, knowledgeOf } from '@quorumsign/core';
+import { FIRST_EPOCH, type HomeKnowledge, knowledgeOf } from '@quorumsign/core';
 import {
   type Config,
   createVerifier,
-  FIRST_EPOCH,
   hashes,
   isOfEpoch,
   membersOf,
@@ -27,7 +26,7 @@ export interface BackedUpHome {
   readonly members: EpochDescription['members'];
 }
 
-/** Only key shares that were opened count. @param config - that the home gets. @throws KeystoreError */
+/** Only key shares that were opened count. @param config - that the home gets. @throws Problem `key` */
 export function backedUpHome(backup: OpenedBackup, config: Config): BackedUpHome {
   const { cluster, cosigner, threshold, chains } = config;
   const copy = shareCopyOf(backup.files);
@@ -56,7 +55,7 @@ export function backedUpHome(backup: OpenedBackup, config: Config): BackedUpHome
       stores: [],
       history: { place: '', signatures: [] },
       standBy: standingBy(config),
-      backedUp: backup.standings,
+      backedUp: backup.knownRecords,
     },
     { sha256: hashes.sha256, verify: createVerifier() },
   );

@@ -34,7 +34,7 @@ export const toldSchema: z.ZodType<Told> = z.object({
   warnings: z.array(z.string()).max(KEYS_MAX),
 });
 
-/** Writes nothing, and opens no key share. @throws Problem, KeystoreError, StoreError */
+/** Writes nothing, and opens no key share. @throws Problem, Problem `key`, `store` */
 export async function tellKnowledge(context: HomeContext, home: string): Promise<object> {
   const config = await loadConfig(home);
   const warnings: string[] = [];

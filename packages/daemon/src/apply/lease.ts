@@ -5,7 +5,7 @@
 
 import { mkdir, readdir, rename, rm, rmdir, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Problem } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import type { HomeReport } from './messages.js';
 
 /** A run that was silent for so long has ended. No step waits as long. */
@@ -45,7 +45,7 @@ export function renewLease(home: string, run: string, now: Date): Promise<boolea
 /** @throws Problem `REFUSED` */
 export async function assertLease(home: string, run: string, now: Date): Promise<void> {
   if (await renewLease(home, run, now)) return;
-  throw new Problem({ code: 'REFUSED', problem: 'Another run is changing this machine. Wait until it has ended' });
+  throw refused('Another run is changing this machine. Wait until it has ended');
 }
 
 export async function releaseLease(home: string, run: string): Promise<void> {

@@ -19,10 +19,9 @@ import { type PartRequest, requestSchema } from './messages.js';
 import { reportHome } from './report.js';
 import { restoreHome } from './restore.js';
 import { changeFiles } from './running.js';
-import { makeSecret, trySecret } from './secret.js';
-import { writeTokens } from './tokens.js';
+import { makeSecret, trySecret, writeTokens } from './secret.js';
 
-/** @param text - the request, as JSON. @throws Problem, KeystoreError, PkiError, StoreError, ConsoleError */
+/** @param text - the request, as JSON. @throws Problem, Problem `key`, `certificate`, `store`, `socket` */
 export async function doPart(context: HomeContext, home: string, text: string): Promise<object> {
   const request = parseRequest(text);
   const now = context.now();
@@ -76,7 +75,7 @@ async function backUp(context: HomeContext, home: string): Promise<{ name: strin
   };
   // The only warning is that no backup key opens the shares. A passphrase must not take its place.
   const warn = (problem: string): never => {
-    throw new Problem({ code: 'HOME', problem });
+    throw new Problem('HOME', problem);
   };
   const config = await loadConfig(home);
   if (config.keys.backup.length === 0) warn('This home has no backup key in keys.backup');

@@ -7,6 +7,7 @@ import {
   assertNotRetired,
   CONFIG_BYTES_MAX,
   contentName,
+  dealingOf,
   homePaths,
   loadUsableConfig,
   readCurrentEpoch,
@@ -16,18 +17,18 @@ import {
 import { addressOf, hasHomeKey, listShares, readGroup, readPreparedHomeKey } from '@quorumsign/home/keystore';
 import { hasStore, readStore } from '@quorumsign/home/store';
 import { z } from 'zod';
-import { dealingOf, hasShareFiles, PREPARED_KEY_FILE, readDelivery } from './delivery.js';
+import { hasShareFiles, PREPARED_KEY_FILE, readDelivery } from './delivery.js';
 import { readLease } from './lease.js';
 import { type HomeReport, type ReportedKey, reportSchema } from './messages.js';
 import { askCosigner, readLoaded, readNeed } from './running.js';
-import { readTokenDigests } from './tokens.js';
+import { readTokenDigests } from './secret.js';
 
 /** A change of epoch may remove the files that a reading has just listed. */
 const READINGS_MAX = 3;
 /** A hung cosigner is asked only once. Otherwise the caller would give up before it hears the cause. */
 const AGAIN_MS_MAX = 45_000;
 
-/** @throws Problem, KeystoreError, StoreError, ConsoleError if the home cannot be used */
+/** @throws Problem, Problem `key`, `store`, `socket` if the home cannot be used */
 export async function reportHome(home: string, now: Date): Promise<HomeReport> {
   const startMs = performance.now();
   for (let reading = 1; reading < READINGS_MAX; reading++) {
@@ -89,8 +90,10 @@ async function readEpoch(home: string): Promise<Partial<HomeReport>> {
     formerMembers: [...new Set([...config.cosigners, ...earlier].map(({ name }) => name))],
     keys,
     awaitsAll: admission === Admission.FIRST,
-    held: (snapshot?.standings ?? []).flatMap(({ chainId, hold }) => (hold === undefined ? [] : chainId)),
-    resets: snapshot?.standings?.flatMap(({ chainId, life }) => (life > 0 ? { chainId, resetNumber: life } : [])),
+    held: (snapshot?.knownRecords ?? []).flatMap(({ chainId, hold }) => (hold === undefined ? [] : chainId)),
+    resets: snapshot?.knownRecords?.flatMap(({ chainId, resetNumber }) =>
+      resetNumber > 0 ? { chainId, resetNumber } : [],
+    ),
     backup: snapshot && contentName(snapshot, { recipients: config.keys.backup }),
   };
 }

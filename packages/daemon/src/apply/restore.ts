@@ -6,7 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Problem } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import {
   assertRestorable,
   assertSameCosigner,
@@ -44,7 +44,7 @@ interface NewHome {
   readonly keyPem: string;
 }
 
-/** On the operator's computer. @returns a tar archive, in base64. @throws KeystoreError; Problem `CONFIG` */
+/** On the operator's computer. @returns a tar archive, in base64. @throws Problem `key`, `CONFIG` */
 export async function archiveFor(to: NewHome, backup: OpenedBackup, backupKey: HomeKey): Promise<string> {
   const config = parseConfig(to.settings, IN_HOME.config);
   const { inside } = namedFiles(backup.home, config);
@@ -73,7 +73,7 @@ export async function archiveFor(to: NewHome, backup: OpenedBackup, backupKey: H
   return Buffer.from(await packArchive({ ...backup, files }, backup.home, new Date(backup.madeAt))).toString('base64');
 }
 
-/** On the machine. The home gets no store. @throws Problem `REFUSED`, `FILE`; BackupError, KeystoreError */
+/** On the machine. The home gets no store. @throws Problem `REFUSED`, `FILE`, `backup`, `key` */
 export async function restoreHome(
   home: string,
   request: { readonly homeKey: string; readonly archive: string },
@@ -82,8 +82,7 @@ export async function restoreHome(
   const archive = await unpackArchive('the backup', Buffer.from(request.archive, 'base64'));
   await assertSameCosigner(home, archive);
   const { recipient, locked } = await readPreparedHomeKey(join(home, PREPARED_KEY_FILE));
-  if (recipient !== request.homeKey)
-    throw new Problem({ code: 'REFUSED', problem: 'These key shares are for another key than that of this home' });
+  if (recipient !== request.homeKey) throw refused('These key shares are for another key than that of this home');
   // A restore keeps the files that it finds. A killed one may have left a certificate without its key.
   await removePrivate(
     [PREPARED_KEY_FILE, CERTIFICATE, TLS_KEY, MANIFEST_FILE].map((path) => join(home, path)).filter(existsSync),

@@ -6,15 +6,30 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Problem } from '@quorumsign/base';
-import { CONFIG_BYTES_MAX, configSchema, homePaths, parseWritten, readTextFile } from '@quorumsign/home';
+import { isProblem, refused } from '@quorumsign/base';
+import {
+  CONFIG_BYTES_MAX,
+  configSchema,
+  homePaths,
+  parseWritten,
+  readTextFile,
+  renderSettings,
+  type Settings,
+} from '@quorumsign/home';
 import { removePrivate, replacePrivateFile } from '@quorumsign/home/keystore';
-import { adminRequest, ConsoleError } from '@quorumsign/net/http';
+import { adminRequest } from '@quorumsign/net/http';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { type HomeReport, reportSchema } from './messages.js';
-import { formerEntry, type Written, withoutRestart } from './taken-back.js';
 
+type Entry = Settings['chains'][number];
+
+/** A running cosigner refuses to reload these. */
+export const NEED_A_RESTART: readonly string[] = ['peer', 'raft', 'signing', 'http', 'audit', 'log'];
+
+/** The comment at the top of each file that it writes on a machine. */
+export const APPLY_HEAD =
+  "Written by quorumsign cluster apply. Edit the cluster's file, because the next run undoes changes here.";
 const NOTE = 'apply.pending';
 /** A reload opens each new key share. */
 const ANSWER_MS_MAX = 60_000;
@@ -22,29 +37,23 @@ const NEEDS = ['reload', 'restart'] as const;
 type Need = (typeof NEEDS)[number];
 type Path = '/cluster' | '/members/show' | '/keys/home' | '/config/reload' | '/config/loaded';
 
-/**
- * `isPartial`: all but the bad entries of `chains` is in effect. If that changed nothing, every release
- * says so only by a last line.
- */
+/** `isPartial`: all but the bad entries of `chains` is in effect, also if that has changed nothing. */
 const refusalSchema = z
   .object({ error: z.string(), changes: z.array(z.string()).optional() })
-  .transform(({ error, changes }) => ({
-    error,
-    isPartial: changes !== undefined || error.endsWith('\nnothing was changed'),
-  }));
+  .transform(({ error, changes }) => ({ error, isPartial: changes !== undefined }));
 type Refusal = z.infer<typeof refusalSchema>;
 
-/** @returns undefined if no cosigner runs. @throws Problem `REFUSED`; ConsoleError */
+/** @returns undefined if no cosigner runs. @throws Problem `REFUSED`, `socket` */
 export async function askCosigner(home: string, path: Path): Promise<unknown> {
   const { body, refusal } = await post(home, path);
-  if (refusal !== undefined) throw new Problem({ code: 'REFUSED', problem: refusal.error });
+  if (refusal !== undefined) throw refused(refusal.error);
   return body;
 }
 
 async function post(home: string, path: Path): Promise<{ body?: unknown; refusal?: Refusal }> {
   const request = { method: 'POST', path, body: {}, timeoutMs: ANSWER_MS_MAX } as const;
   const answer = await adminRequest(homePaths(home).adminSocket, request).catch((error: unknown) => {
-    if (error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE') return undefined;
+    if (isProblem(error, 'ADMIN_UNREACHABLE')) return undefined;
     throw error;
   });
   if (answer === undefined || answer.status === 200) return { body: answer?.body };
@@ -59,7 +68,7 @@ export async function readNeed(home: string): Promise<Need | undefined> {
   return NEEDS.find((need) => note === `${need} ${started}`);
 }
 
-/** @returns undefined if it is not known. @throws ConsoleError */
+/** @returns undefined if it is not known. @throws Problem `socket` */
 export async function readLoaded(home: string): Promise<HomeReport['loaded']> {
   return reportSchema.shape.loaded.parse((await post(home, '/config/loaded')).body);
 }
@@ -90,28 +99,28 @@ export async function changeFiles(home: string, write: () => Promise<unknown>): 
   const reloadable = withoutRestart(wanted, loaded);
   if (!refusal.isPartial && !isSame(reloadable, wanted)) {
     // A cosigner refuses a whole file for one setting that needs a restart. After a kill here, the next plan writes it again.
-    refusal = await reload(stringify(reloadable));
+    refusal = await reload(renderSettings(reloadable, APPLY_HEAD));
     if (refusal === undefined) {
       await replacePrivateFile(config, text);
       return await note('restart');
     }
   }
   const running = await whatRuns(home, { loaded, offered: reloadable }, refusal);
-  const runningText = isSame(running, loaded) ? loadedText : stringify(running);
+  const runningText = isSame(running, loaded) ? loadedText : renderSettings(running, APPLY_HEAD);
   // This reload ends the alert about a bad entry.
   const again = await reload(runningText);
   await (again === undefined ? forget() : note(needed ?? 'reload'));
   const left = again === undefined ? 'has the settings that run' : 'is also refused without these changes';
   const problem = `${refusal.error}. Its quorumsign.yaml ${left}. Correct the cluster's file or this machine, and run this again`;
-  throw new Problem({ code: 'REFUSED', problem });
+  throw refused(problem);
 }
 
 /** A chain that the cosigner has dropped does not come back, because the operator may start another signer for it. */
 async function whatRuns(
   home: string,
-  { loaded, offered }: { readonly loaded: Written; readonly offered: Written },
+  { loaded, offered }: { readonly loaded: Settings; readonly offered: Settings },
   { isPartial }: Refusal,
-): Promise<Written> {
+): Promise<Settings> {
   const status = reportSchema.shape.status.parse(await askCosigner(home, '/cluster'));
   const has = (list: readonly { chainId: string }[] | undefined, id: string): boolean =>
     list?.some(({ chainId }) => chainId === id) === true;
@@ -134,7 +143,7 @@ function ifValid(text: string | undefined): string | undefined {
   }
 }
 
-function isSame(a: Written, b: Written): boolean {
+function isSame(a: Settings, b: Settings): boolean {
   return stringify(a) === stringify(b);
 }
 
@@ -144,4 +153,16 @@ function startOf(home: string): Promise<number> {
     ({ mtimeMs }) => mtimeMs,
     () => 0,
   );
+}
+
+/** As much of `wanted` as a cosigner that runs with `loaded` can take by a reload. */
+export function withoutRestart(wanted: Settings, loaded: Settings): Settings {
+  return { ...wanted, ...Object.fromEntries(NEED_A_RESTART.map((key) => [key, Reflect.get(loaded, key)])) };
+}
+
+/** A floor or a standby is never taken back, because another signer may have the key. @returns none for a new entry */
+export function formerEntry({ chainId, floor, standBy }: Entry, before: Settings): Entry[] {
+  return before.chains
+    .filter((old) => old.chainId === chainId)
+    .map((old) => ({ ...old, floor: floor ?? old.floor, standBy: standBy || old.standBy }));
 }

@@ -1,7 +1,7 @@
 /** On the operator's computer: the whole key of one chain from t backups, as the files of another signer. No home changes. */
 
 import { dirname, join } from 'node:path';
-import { Problem } from '@quorumsign/base';
+import { Problem, refused } from '@quorumsign/base';
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import {
   areExported,
@@ -50,7 +50,7 @@ export interface WholeKeyRequest extends FormatRequest {
  * Makes the key files in memory, and tries the directory. So all that can be checked is checked while the chain signs.
  *
  * @returns writes them, with the state of the paused chain
- * @throws Problem `USAGE`, `REFUSED`, `WOULD_OVERWRITE`, `FILE`; BackupError, KeystoreError, FrostError
+ * @throws Problem `USAGE`, `REFUSED`, `WOULD_OVERWRITE`, `FILE`, `backup`, `key`, FrostError
  */
 export async function prepareWholeKey(
   context: HomeContext,
@@ -94,11 +94,7 @@ export async function prepareWholeKey(
     });
     await syncFolder(dirname(out));
     if (!(await areExported(out, [chain], format, tools)))
-      throw new Problem({
-        code: 'FILE',
-        path: out,
-        problem: "the key that was read back is not the validator's key",
-      });
+      throw new Problem('FILE', "the key that was read back is not the validator's key", { place: out });
     const paths = format.paths(chainId);
     return {
       out,
@@ -121,10 +117,7 @@ async function partIn(
 ): Promise<Part> {
   const found = backup.shares.find((each) => each.chainId === chainId && isOfEpoch(each, backup.epoch));
   if (found?.verdict !== 'good' || found.address !== address)
-    throw new Problem({
-      code: 'REFUSED',
-      problem: `${backup.source} has no key share of ${address}. Nothing was changed`,
-    });
+    throw refused(`${backup.source} has no key share of ${address}. Nothing was changed`);
   const copy = shareCopyOf(backup.files);
   const read = (path: string): Uint8Array => Uint8Array.from(copy.get(path) ?? []);
   const { path } = found;

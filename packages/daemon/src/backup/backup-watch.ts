@@ -6,8 +6,7 @@
  * for files, and leaves the others to the store.
  */
 
-import type { Logger } from '@quorumsign/base';
-import { messageOf } from '@quorumsign/base';
+import { type Logger, messageOf } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
 import {
   type Config,
@@ -15,7 +14,7 @@ import {
   isBackupRequired,
   isOpenedBy,
   NO_BACKUP_KEY,
-  readStandings,
+  readKnownRecords,
   type Snapshot,
   stampOfBackupRecord,
   takeSnapshot,
@@ -24,7 +23,7 @@ import {
 import type { EpochName } from '@quorumsign/home/keystore';
 import type { DaemonContext } from '../context.js';
 import type { CosignerStatus } from '../cosigner/cosigner-status.js';
-import type { ConsoleBackup, ConsoleWarning } from '../status/status.js';
+import type { StatusJson, WarningJson } from '../status/status-schema.js';
 
 const TICK_MS = 1000;
 /** Between two looks while all is well. A new epoch, key, hold or configuration is looked at at once. */
@@ -79,10 +78,10 @@ export class BackupWatch {
   #seen: { readonly keys: string | undefined; readonly tick: number } | undefined;
   #record: string | undefined;
   #problem: string | undefined;
-  #standings: Snapshot['standings'];
+  #knownRecords: Snapshot['knownRecords'];
   /** Until then the store may not have what the status says. */
   #unsettledUntil = 0;
-  #standingsTick = 0;
+  #knownRecordsTick = 0;
 
   constructor(config: Config, deps: BackupWatchDeps) {
     this.#config = config;
@@ -113,13 +112,13 @@ export class BackupWatch {
   }
 
   /** @returns undefined while there is no key */
-  status(own: Own): ConsoleBackup | undefined {
+  status(own: Own): StatusJson['backup'] {
     const keys = this.#see(own);
     if (keys === undefined) return undefined;
     return { required: isBackupRequired(this.#config), current: this.#found?.of === keys && this.#found.isDone };
   }
 
-  warnings(own: Own): ConsoleWarning[] {
+  warnings(own: Own): WarningJson[] {
     const found = this.status(own);
     if (found === undefined) return [];
     const lacks = found.current ? 'the newest changes of this home have no backup' : `epoch ${own.epoch} has no backup`;
@@ -195,7 +194,7 @@ export class BackupWatch {
     const snapshot = await takeSnapshot(
       home,
       async () => cosigner.epoch(),
-      (_, read) => this.#readStandings(read),
+      (_, read) => this.#readKnownRecords(read),
     );
     this.#mixedSince = snapshot.otherEpochs.length === 0 ? undefined : (this.#mixedSince ?? this.#ticks);
     if (this.#mixedSince !== undefined && this.#ticks - this.#mixedSince < MIXED_TICKS) return { waits: true };
@@ -212,11 +211,11 @@ export class BackupWatch {
   }
 
   /** A reading of the store takes time on the thread that signs, so a calm look repeats the last one. */
-  async #readStandings(config: Config): Promise<Snapshot['standings']> {
-    if (this.#standings !== undefined && this.#standingsTick > this.#unsettledUntil) return this.#standings;
-    const read = await readStandings(this.#deps.home, config);
-    if (read !== undefined) [this.#standings, this.#standingsTick] = [read, this.#ticks];
-    return this.#standings;
+  async #readKnownRecords(config: Config): Promise<Snapshot['knownRecords']> {
+    if (this.#knownRecords !== undefined && this.#knownRecordsTick > this.#unsettledUntil) return this.#knownRecords;
+    const read = await readKnownRecords(this.#deps.home, config);
+    if (read !== undefined) [this.#knownRecords, this.#knownRecordsTick] = [read, this.#ticks];
+    return this.#knownRecords;
   }
 
   #setProblem(problem: string | undefined): void {

@@ -6,11 +6,11 @@
  * one member that requires backups makes the refresh wait for those of all.
  */
 
-import type { ConsoleBackup } from '../status/status.js';
+import type { StatusJson } from '../status/status-schema.js';
 
 interface Said {
   readonly epoch: number;
-  readonly backup?: ConsoleBackup | undefined;
+  readonly backup?: StatusJson['backup'];
 }
 
 /**

@@ -4,13 +4,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@quorumsign/base';
 import type { EndpointView, WatchedChain } from './chain-watch.js';
 import { Ledger, speakers } from './ledger.js';
-import type { News } from './news.js';
-import { ProblemLog } from './problem-log.js';
 import type { Asked } from './questions.js';
 import { type CommitReading, isUsable, type Reading, unreadOf } from './reading.js';
 import { Recent } from './recent.js';
 import { Source, type SourceDeps } from './source.js';
+import { TroubleLog } from './trouble-log.js';
 import { ValidatorKeys } from './validator-keys.js';
+import type { News } from './views.js';
 import { VotingPower } from './voting-power.js';
 
 const TOLD_MAX = 512;
@@ -25,7 +25,7 @@ export class ChainReader {
   readonly #deps: ChainReaderDeps;
   readonly #ledger: Ledger;
   readonly #told = new Recent<string, true>(TOLD_MAX);
-  #logs = new Map<Source, ProblemLog>();
+  #logs = new Map<Source, TroubleLog>();
   #keys: ValidatorKeys;
   #power: VotingPower;
   #serial = 0;
@@ -67,7 +67,7 @@ export class ChainReader {
     }
     const deps: SourceDeps = {
       ...this.#deps,
-      found: (finding, endpoint) => this.#found(finding, endpoint),
+      found: (commit, endpoint) => this.#found(commit, endpoint),
       changed: () => this.tick(),
     };
     this.#logs = new Map(
@@ -75,7 +75,7 @@ export class ChainReader {
         (endpoint, index) =>
           kept[index] ?? [
             new Source(endpoint, this.#keys, deps),
-            new ProblemLog(this.#deps, { chainId: this.#chainId, endpoint: endpoint.name }),
+            new TroubleLog(this.#deps, { chainId: this.#chainId, endpoint: endpoint.name }),
           ],
       ),
     );
@@ -152,14 +152,14 @@ export class ChainReader {
     return isProven ? { ...reading, state: 'failing', height: undefined, problem } : { ...reading, problem };
   }
 
-  #found(finding: CommitReading, endpoint: string): void {
-    for (const { publicKey, signBytes, signature } of finding.precommits) {
+  #found(commit: CommitReading, endpoint: string): void {
+    for (const { publicKey, signBytes, signature } of commit.precommits) {
       const id = Buffer.from(signature).toString('latin1');
       if (this.#told.has(id)) continue;
       this.#told.set(id, true);
-      const seen = { chainId: this.#chainId, height: finding.height, publicKey, signBytes, signature, endpoint };
+      const seen = { chainId: this.#chainId, height: commit.height, publicKey, signBytes, signature, endpoint };
       this.#deps.tell({ kind: 'precommit', seen });
     }
-    this.#ledger.take(finding);
+    this.#ledger.take(commit);
   }
 }

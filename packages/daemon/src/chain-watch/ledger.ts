@@ -7,7 +7,6 @@
  */
 
 import type { Block, Inclusion } from './chain-watch.js';
-import type { Problem } from './problem.js';
 import {
   type Absence,
   BLOCK_MS_DEFAULT,
@@ -24,12 +23,14 @@ import {
   recentMs,
 } from './reading.js';
 import { Recent } from './recent.js';
+import type { Trouble } from './trouble.js';
 
 const PROVEN_MAX = 256;
 /** A slow endpoint may take this long, beside two blocks, to show a signature that another lacks. */
 const GRACE_MS = 6000;
 
-export interface Witness {
+/** What one endpoint has shown. */
+interface Heard {
   readonly reading: Reading;
   readonly absences: ReadonlyMap<bigint, ClaimedAbsence>;
 }
@@ -89,7 +90,7 @@ export class Ledger {
   }
 
   /** What the signatures or the other endpoints have against a reading. `isProven`: it is certainly wrong. */
-  objection({ height }: Reading): { readonly problem: Problem; readonly isProven: boolean } | undefined {
+  objection({ height }: Reading): { readonly problem: Trouble; readonly isProven: boolean } | undefined {
     if (height === undefined) return undefined;
     const isProven = this.#isAbove(this.#proof, height);
     const point = isProven ? this.#proof : this.#middle;
@@ -100,11 +101,11 @@ export class Ledger {
   }
 
   /** @param hasKeys - without a key there are no verdicts */
-  settle(witnesses: readonly Witness[], hasKeys: boolean): void {
+  settle(all: readonly Heard[], hasKeys: boolean): void {
     const nowMs = this.#deps.clock.nowMs();
-    const sane = witnesses.filter(({ reading }) => !this.#isAbove(this.#proof, reading.height));
+    const sane = all.filter(({ reading }) => !this.#isAbove(this.#proof, reading.height));
     const proof = this.#freshProof();
-    if (proof === undefined && this.#middle === undefined && witnesses.some(isUnknown)) return;
+    if (proof === undefined && this.#middle === undefined && all.some(isUnknown)) return;
     const heard =
       proof !== undefined ? sane : sane.filter(({ reading }) => !this.#isAbove(this.#middle, reading.height));
     const speaking = speakers(heard).map(({ reading }) => reading);
@@ -112,7 +113,7 @@ export class Ledger {
     const paces = speaking.flatMap(({ blockMs }) => blockMs ?? []);
     this.blockMs = lowerMedian(paces, (ms) => ms) ?? this.blockMs;
     const tip = highest(0n, middle?.height, proof?.height);
-    const isBacked = proof !== undefined || 2 * sane.filter(isLive).length > witnesses.length;
+    const isBacked = proof !== undefined || 2 * sane.filter(isLive).length > all.length;
     const isStuck = nowMs - this.#progressMs > recentMs(this.blockMs) && tip < (this.#cursor ?? 0n) - READ_BACK;
     if (this.#isAbove(this.#proof, this.#cursor) || (isStuck && isBacked)) {
       this.restart();
@@ -122,7 +123,7 @@ export class Ledger {
     const timeMs = proof?.height === tip ? proof.timeMs : Math.min(middle?.timeMs ?? 0, this.#deps.wallMs());
     this.#middle = { height: tip, timeMs };
     if (!hasKeys) return;
-    if (heard.some(isLive) || (middle !== undefined && !witnesses.some(isUnknown))) this.#firstTip ??= tip;
+    if (heard.some(isLive) || (middle !== undefined && !all.some(isUnknown))) this.#firstTip ??= tip;
     this.#advance(tip, heard, nowMs);
   }
 
@@ -136,7 +137,7 @@ export class Ledger {
     this.#deps.restarted();
   }
 
-  #advance(tip: bigint, heard: readonly Witness[], nowMs: number): void {
+  #advance(tip: bigint, heard: readonly Heard[], nowMs: number): void {
     if (this.#cursor === undefined) {
       this.#cursor = highest(0n, tip - READ_BACK - 1n);
       this.#progressMs = nowMs;
@@ -156,8 +157,8 @@ export class Ledger {
     }
   }
 
-  #weigh(height: bigint, tip: bigint, heard: readonly Witness[], nowMs: number): Inclusion | 'wait' | 'unknown' {
-    const hasRead = ({ reading }: Witness): boolean => (reading.readTo ?? -1n) >= height;
+  #weigh(height: bigint, tip: bigint, heard: readonly Heard[], nowMs: number): Inclusion | 'wait' | 'unknown' {
+    const hasRead = ({ reading }: Heard): boolean => (reading.readTo ?? -1n) >= height;
     const done = heard.filter((each) => isUsable(each.reading) && hasRead(each));
     if (height >= tip || done.length === 0) return 'wait';
     const claims = done.flatMap(({ absences }) => absences.get(height) ?? []);
@@ -196,6 +197,6 @@ function isLive({ reading }: { readonly reading: Reading }): boolean {
   return reading.state === 'live';
 }
 
-function isUnknown({ reading }: Witness): boolean {
+function isUnknown({ reading }: Heard): boolean {
   return reading.state === 'unknown';
 }

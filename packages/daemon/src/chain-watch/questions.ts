@@ -3,8 +3,8 @@
 import type { Clock } from '@quorumsign/base';
 import type { Block, CommitAnswer, Inclusion, RpcAnswer, RpcParams, Tip } from './chain-watch.js';
 import { absenceOf } from './ledger.js';
-import { asEndpointError, EndpointError } from './problem.js';
 import type { EndpointReader } from './rpc/endpoint-reader.js';
+import { isPassing, rpcFailed, troubleOf } from './trouble.js';
 
 /** The next endpoint is asked too if one has not answered by then. */
 const STAGGER_MS = 250;
@@ -41,8 +41,8 @@ export async function readCommit(reader: EndpointReader, wanted: bigint | undefi
     const { height, headerMs, isCanonical, precommits } = await reader.commit(wanted);
     return { height, timeMs: headerMs, isCanonical, isSigned: precommits.length > 0, precommits };
   } catch (error) {
-    const { problem, retryMs, isPassing } = asEndpointError(error);
-    return { problem: problem.text, retryMs: retryMs ?? (isPassing ? RETRY_MS : undefined) };
+    const trouble = troubleOf(error);
+    return { problem: trouble.text, retryMs: trouble.retryMs ?? (isPassing(trouble) ? RETRY_MS : undefined) };
   }
 }
 
@@ -55,7 +55,7 @@ export async function readBlock(
   const verdicts = await Promise.all(
     asked.map(({ name, reader }) =>
       readInclusion(reader, height).catch((error: unknown) => {
-        const { cause, text } = asEndpointError(error).problem;
+        const { cause, text } = troubleOf(error);
         const missing = `it has no commit of height ${height}: it is pruned, or the chain is not there yet`;
         problems.push(`${name}: ${cause === 'no-result' ? missing : text}`);
         return undefined;
@@ -70,7 +70,7 @@ export async function readBlock(
 
 async function readInclusion(reader: EndpointReader, height: bigint): Promise<Inclusion | undefined> {
   const commit = await reader.pastCommit(height);
-  if (!commit.isCanonical) throw new EndpointError('stale', 'the next block is not there yet, and its commit counts');
+  if (!commit.isCanonical) throw rpcFailed('stale', 'the next block is not there yet, and its commit counts');
   if (commit.precommits.length === 0) return await reader.absenceIn(commit);
   return commit.precommits.every(({ isNil }) => isNil) ? 'nil' : 'signed';
 }
@@ -97,7 +97,7 @@ export function firstAnswer<T>(
           resolve(answer);
         },
         (error: unknown) => {
-          problems.push(`${next.name}: ${asEndpointError(error).problem.text}`);
+          problems.push(`${next.name}: ${troubleOf(error).text}`);
           askNext();
           if (problems.length === asked.length) resolve({ problem: problems.join('; ') });
         },
@@ -113,6 +113,6 @@ function withoutLargeMembers(result: unknown): unknown {
   const kept = isObject
     ? Object.fromEntries(Object.entries(result).filter(([, value]) => size(value) <= MEMBER_CHARACTERS_MAX))
     : result;
-  if (size(kept) > RESULT_CHARACTERS_MAX) throw new EndpointError('too-large', 'its answer is too large');
+  if (size(kept) > RESULT_CHARACTERS_MAX) throw rpcFailed('too-large', 'its answer is too large');
   return kept;
 }

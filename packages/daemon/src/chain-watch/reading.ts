@@ -2,7 +2,7 @@
 
 import type { Clock } from '@quorumsign/base';
 import type { EndpointState } from './chain-watch.js';
-import type { Problem } from './problem.js';
+import type { Trouble } from './trouble.js';
 
 /** At the start, this many commits below the newest one are read. */
 export const READ_BACK = 20n;
@@ -55,7 +55,7 @@ export interface ClaimedAbsence extends Pick<CommitReading, 'lacksMany'> {
 
 export interface Reading {
   readonly state: EndpointState;
-  readonly problem: Problem | undefined;
+  readonly problem: Trouble | undefined;
   readonly height: bigint | undefined;
   /** The time in the header of that block. */
   readonly timeMs: number;

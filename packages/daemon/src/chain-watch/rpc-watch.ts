@@ -15,7 +15,7 @@ import type {
   Tip,
   WatchedChain,
 } from './chain-watch.js';
-import type { Call } from './thread/messages.js';
+import type { AnswerTo, Questions } from './thread/messages.js';
 import { WatchThread, type WatchThreadDeps } from './thread/watch-thread.js';
 import { Views } from './views.js';
 
@@ -73,21 +73,21 @@ export class RpcWatch implements ChainWatch {
 
   async blockAt(chainId: string, height: bigint): Promise<Block | { readonly problem: string }> {
     const known = rememberedBlock(this.view(chainId), height);
-    const read = await this.#call<Block>({ name: 'read-block', chainId, height }, known && RECHECK_MS_MAX);
+    const read = await this.#call('readBlock', [chainId, height], known && RECHECK_MS_MAX);
     // After a rollback the chain has other blocks at the heights in memory.
     return known !== undefined && ('problem' in read || read.inclusion === known.inclusion) ? known : read;
   }
 
   request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer> {
-    return this.#call<RpcAnswer>({ name: 'request', chainId, method, params });
+    return this.#call('request', [chainId, method, params]);
   }
 
   readTip(chainId: string): Promise<Tip> {
-    return this.#call<Tip>({ name: 'read-tip', chainId });
+    return this.#call('readTip', [chainId]);
   }
 
   readCommit(chainId: string, endpoint: string, height?: bigint): Promise<CommitAnswer> {
-    return this.#call<CommitAnswer>({ name: 'read-commit', chainId, endpoint, height });
+    return this.#call('readCommit', [chainId, endpoint, height]);
   }
 
   async stop(): Promise<void> {
@@ -97,9 +97,14 @@ export class RpcWatch implements ChainWatch {
     await this.#stopping;
   }
 
-  async #call<T>(call: Call, msMax: number = CALL_MS_MAX): Promise<T | { readonly problem: string }> {
-    if (this.view(call.chainId) === undefined) return { problem: `${call.chainId} has no rpc in quorumsign.yaml` };
-    return (await this.#thread?.call<T>(call, msMax)) ?? { problem: 'the RPC endpoints do not answer in time' };
+  async #call<Name extends keyof Questions>(
+    name: Name,
+    args: Parameters<Questions[Name]>,
+    msMax: number = CALL_MS_MAX,
+  ): Promise<AnswerTo<Name> | { readonly problem: string }> {
+    const [chainId] = args;
+    if (this.view(chainId) === undefined) return { problem: `${chainId} has no rpc in quorumsign.yaml` };
+    return (await this.#thread?.call(name, args, msMax)) ?? { problem: 'the RPC endpoints do not answer in time' };
   }
 
   #apply(): void {

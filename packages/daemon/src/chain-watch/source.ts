@@ -14,7 +14,7 @@ const ABSENCES_MAX = 256;
 
 export interface SourceDeps extends Clocks {
   connect(endpoint: Endpoint): RpcClient;
-  found(finding: CommitReading, endpoint: string): void;
+  found(commit: CommitReading, endpoint: string): void;
   changed(): void;
 }
 
@@ -55,7 +55,7 @@ export class Source {
 
   #startPoller(): Poller {
     const { clock, wallMs, changed } = this.#deps;
-    const found = (finding: CommitReading): void => this.#found(finding);
+    const found = (commit: CommitReading): void => this.#found(commit);
     let firstTip: bigint | undefined;
     const read = (reading: Reading, hasMore: boolean): void => {
       this.reading = reading;
@@ -67,9 +67,9 @@ export class Source {
     return new Poller(this.reading, { clock, wallMs, reader: this.reader, pace: this.#pace, found, read });
   }
 
-  #found(finding: CommitReading): void {
-    const { height, absence, lacksMany } = finding;
+  #found(commit: CommitReading): void {
+    const { height, absence, lacksMany } = commit;
     if (absence !== undefined) this.absences.set(height, { absence, lacksMany, atMs: this.#deps.clock.nowMs() });
-    this.#deps.found(finding, this.endpoint.name);
+    this.#deps.found(commit, this.endpoint.name);
   }
 }

@@ -4,13 +4,29 @@
  */
 
 import type { Clock } from '@quorumsign/base';
-import type { Block, ChainView, ChainWatchEvents, EndpointView, WatchedChain } from './chain-watch.js';
-import type { News } from './news.js';
+import type { Block, ChainView, ChainWatchEvents, EndpointView, SeenPrecommit, WatchedChain } from './chain-watch.js';
 import { CATCH_UP_MAX } from './reading.js';
 import { Recent } from './recent.js';
 
 const TOLD_MAX = 128;
 const UNKNOWN = { state: 'unknown', height: undefined, ageMs: 0, problem: undefined } as const;
+
+/** What the reading side tells the side that signs. */
+export type News =
+  | { readonly kind: 'precommit'; readonly seen: SeenPrecommit }
+  | { readonly kind: 'block'; readonly chainId: string; readonly block: Block; readonly isOld: boolean }
+  | { readonly kind: 'corrected'; readonly chainId: string; readonly block: Block }
+  | { readonly kind: 'restarted'; readonly chainId: string }
+  | {
+      readonly kind: 'endpoints';
+      readonly chainId: string;
+      /** Of the last `set` that the reading side knew. */
+      readonly serial: number;
+      readonly endpoints: readonly EndpointView[];
+      readonly blockMs: number | undefined;
+      readonly isNeeded?: boolean | undefined;
+      readonly hasLooked: boolean;
+    };
 
 interface Chain {
   endpoints: readonly EndpointView[];

@@ -1,13 +1,12 @@
 /** Runs rows of the table, each by itself, and decides which findings hide which. */
 
 import { messageOf, systemClock } from '@quorumsign/base';
-import { type Finding, findingText, hiderAmong } from '../status/findings.js';
-import type { ConsoleWarning } from '../status/status.js';
-import { type Check, findingOf, type HomeCheck } from './check.js';
-import type { Found } from './found.js';
-import { failure, type HomeFacts } from './home/facts.js';
+import { findingText, hiderAmong } from '../status/findings.js';
+import type { Finding, WarningJson } from '../status/status-schema.js';
+import { type Check, type Found, failure, findingOf, type HomeCheck, type RunningCheck } from './check.js';
+import type { HomeFacts } from './home/facts.js';
 import type { RunningFacts } from './running/facts.js';
-import { CHECK_FAILED, CHECKS } from './table.js';
+import { CHECK_FAILED, HOME_CHECKS, RUNNING_CHECKS } from './table.js';
 
 /** Enough for the key shares of 256 chains on a busy machine. */
 const CHECK_MS_MAX = 120_000;
@@ -18,8 +17,8 @@ export type HomeFinding = Finding & Pick<Found, 'error'>;
 /** For a command. The checks run one after the other, so that none disturbs a measurement. */
 export async function checkHome(facts: HomeFacts, command: 'doctor' | 'config check'): Promise<HomeFinding[]> {
   const findings: HomeFinding[] = [];
-  for (const check of CHECKS)
-    if (check.needs === 'home' && (command === 'doctor' || check.also.includes(command)))
+  for (const check of HOME_CHECKS)
+    if (command === 'doctor' || check.also.includes(command))
       findings.push(...(await inTime(check, runHomeCheck(check, facts))));
   return findings;
 }
@@ -49,11 +48,11 @@ function inTime(check: Check, result: Promise<HomeFinding[]>): Promise<HomeFindi
 export function checkRunning(
   facts: RunningFacts,
   ofHome: readonly Finding[] = [],
-  checks: readonly Check[] = CHECKS,
+  checks: readonly RunningCheck[] = RUNNING_CHECKS,
 ): Finding[] {
   const found = checks.flatMap((check) => {
     try {
-      return check.needs === 'running' ? check.run(facts).map((each) => findingOf(check, each)) : [];
+      return check.run(facts).map((each) => findingOf(check, each));
     } catch (error) {
       return failed(check, messageOf(error));
     }
@@ -65,7 +64,7 @@ export function checkRunning(
 }
 
 /** The `warnings` of a status. Scripts know nothing of hiding, so they get all. */
-export function warningsOf(findings: readonly Finding[]): ConsoleWarning[] {
+export function warningsOf(findings: readonly Finding[]): WarningJson[] {
   return findings.flatMap((finding) => {
     const { kind, code, chainId } = finding;
     return kind === undefined ? [] : { kind, text: findingText(finding), code, chainId };

@@ -3,11 +3,10 @@
  * A cause stands above its consequences. Of two findings with one severity, the upper one is worse.
  */
 
-import type { Check } from './check.js';
+import type { Check, HomeCheck, RunningCheck } from './check.js';
 import { FILE_CHECKS } from './home/files.js';
 import { MACHINE_CHECKS } from './home/machine.js';
 import { NETWORK_CHECKS } from './home/network.js';
-import { NOTIFY_CHECKS } from './notify.js';
 import { BLOCK_CHECKS } from './running/blocks.js';
 import { CANNOT_SIGN, COSIGNER_CHECKS } from './running/cosigners.js';
 import { HALT_CHECKS } from './running/halts.js';
@@ -21,13 +20,11 @@ import { VOTE_CHECKS } from './running/votes.js';
 export const CHECK_FAILED: Check = {
   code: 'check-failed',
   severity: 'warning',
-  needs: 'running',
   kind: 'check',
   next: 'See whether the disk of this home answers. If it does, report this as a bug',
-  run: () => [],
 };
 
-export const CHECKS: readonly Check[] = [
+export const RUNNING_CHECKS: readonly RunningCheck[] = [
   TOMBSTONED,
   SECOND_SIGNER,
   CANNOT_SIGN,
@@ -39,9 +36,8 @@ export const CHECKS: readonly Check[] = [
   ...REQUEST_CHECKS,
   ...BLOCK_CHECKS,
   ...UPKEEP_CHECKS,
-  ...NOTIFY_CHECKS,
-  ...FILE_CHECKS,
-  ...MACHINE_CHECKS,
-  ...NETWORK_CHECKS,
-  CHECK_FAILED,
 ];
+
+export const HOME_CHECKS: readonly HomeCheck[] = [...FILE_CHECKS, ...MACHINE_CHECKS, ...NETWORK_CHECKS];
+
+export const CHECKS: readonly Check[] = [...RUNNING_CHECKS, ...HOME_CHECKS, CHECK_FAILED];

@@ -132,8 +132,8 @@ export class CoreHost {
     refused: (peer) => this.input((core) => core.superseded(peer)),
   };
 
-  lifeOf(chainId: string): number {
-    return this.#driver.core.lifeOf(chainId);
+  resetNumberOf(chainId: string): number {
+    return this.#driver.core.resetNumberOf(chainId);
   }
 
   status(): EpochedStatus {

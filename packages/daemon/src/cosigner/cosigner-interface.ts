@@ -6,11 +6,11 @@ import type {
   EpochedStatus,
   GeneratedKey,
   KeyShareSet,
+  LiveReadings,
   NamedChange,
   Order,
   OrderOutcome,
   SharedChain,
-  Testimony,
   WantedChange,
 } from '@quorumsign/core';
 import type { ShareFiles } from '@quorumsign/home';
@@ -33,7 +33,7 @@ export interface Cosigner {
   stop(): Promise<void>;
   status(): CosignerStatus;
   /** The `ready` of the status, without the work for each chain. */
-  isReady?(): boolean;
+  isReady(): boolean;
   /** @returns undefined when the hand-over has begun, else why not */
   transferLeadership(to?: string): string | undefined;
   /**
@@ -43,7 +43,7 @@ export interface Cosigner {
    * @param added - the keys and shares of chains that are new in the configuration
    * @param blame - before an error that is due to one chain's entry, it is told that chain
    * @returns what changed, in words
-   * @throws Error naming each setting that needs a restart (then nothing was changed); PrivvalError
+   * @throws Error naming each setting that needs a restart (then nothing was changed); Problem `node`
    *   for a server that cannot start
    */
   reload(config: CosignerConfig, added: readonly SharedChain[], blame?: (chainId: string) => void): Promise<string[]>;
@@ -52,9 +52,9 @@ export interface Cosigner {
    *
    * @returns false while a change of epoch may need them; then nothing was changed
    */
-  forgetChain?(chainId: string): boolean;
+  forgetChain(chainId: string): boolean;
   /** Reads `CosignerDeps.signed` again, after the start. */
-  recall?(): void;
+  recall(): void;
   /**
    * An operator says that a chain is at a height.
    *
@@ -74,9 +74,9 @@ export interface Cosigner {
    *
    * @throws Error with the chains and the remedy if it would not
    */
-  assertNoKeyAside?(): Promise<void>;
+  assertNoKeyAside(): Promise<void>;
   /** Whether the shares of past epochs are still being destroyed, and why that has failed. */
-  oldShares?(): { readonly areGoing: boolean; readonly problem: string | undefined };
+  oldShares(): { readonly areGoing: boolean; readonly problem: string | undefined };
   /**
    * An operator authorises a change of epoch on this cosigner.
    *
@@ -98,11 +98,11 @@ export interface Cosigner {
    */
   generateKey(chainId: string): Promise<Uint8Array>;
   /** An operator pauses or resumes a chain, for the whole cluster. It resolves within some seconds. */
-  order?(order: Order): Promise<OrderOutcome>;
+  order(order: Order): Promise<OrderOutcome>;
   /** Takes what RPC endpoints show. It can be used before `start`. */
-  readonly sight?: CosignerSight;
+  readonly readings: ReadingsSink;
   /** The chains that have a next key. */
-  readonly rotations?: Rotations;
+  readonly rotations: Rotations;
   /** The epoch, its members, and the change that is under way. */
   epochStatus(): EpochedStatus;
   /**
@@ -116,17 +116,10 @@ export interface Cosigner {
   readonly fatal: Promise<FatalReason>;
 }
 
-export interface CosignerSight {
+export interface ReadingsSink {
   /** The caller has verified the signature with a key of the validator. */
   precommitSeen(signBytes: Uint8Array, signature: Uint8Array): void;
-  witnessed(chainId: string, testimony: Testimony): void;
-  /**
-   * An operator ends the pause or the standby of a chain, for the whole cluster.
-   *
-   * @returns resolves when t members have the floor on disk
-   * @throws Error with the reason if the cosigner refuses
-   */
-  resume(floor: MarkRecord): Promise<void>;
+  heightsSeen(chainId: string, liveReadings: LiveReadings): void;
 }
 
 export interface OthersAnswer {

@@ -33,7 +33,7 @@ import { nextKeyId } from '@quorumsign/sign-state';
 import type { CosignerConfig } from './config.js';
 import { CoreEvents } from './core-events.js';
 import { CoreHost, type OutsideEffect, TICK_MS } from './core-host.js';
-import type { Cosigner, CosignerDeps, CosignerSight, OthersAnswer } from './cosigner-interface.js';
+import type { Cosigner, CosignerDeps, OthersAnswer, ReadingsSink } from './cosigner-interface.js';
 import type { CosignerStatus } from './cosigner-status.js';
 import type { FatalReason } from './errors.js';
 import { KeyMaker } from './key-maker.js';
@@ -50,7 +50,7 @@ import { warmVerifier } from './warm-up.js';
 /** A stop waits at most this long for the hand-over of leadership and for running requests. */
 const STOP_MS_MAX = 1500;
 
-/** Locks and recovers the store, and creates a cosigner. @throws StoreError, FrostError */
+/** Locks and recovers the store, and creates a cosigner. @throws Problem `store`, FrostError */
 export async function createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner> {
   const frost = await loadFrost();
   if (deps.sharesAreChecked !== true) for (const shareSet of deps.shareSets) checkShareSet(shareSet, frost);
@@ -84,13 +84,9 @@ const NOTHING_ELSE: WantedChange = { remove: [], add: [], renew: [], threshold: 
 
 class CosignerShell implements Cosigner {
   readonly fatal: Promise<FatalReason>;
-  readonly sight: CosignerSight = {
+  readonly readings: ReadingsSink = {
     precommitSeen: (signBytes, signature) => this.#see((core) => core.precommitSeen(signBytes, signature)),
-    witnessed: (chainId, testimony) => this.#see((core) => core.witnessed(chainId, testimony)),
-    resume: async (floor) => {
-      const outcome = await this.order({ kind: 'resume', chainId: floor.chainId, hold: undefined, claim: { floor } });
-      if (outcome.kind === 'refused') throw new Error(outcome.text);
-    },
+    heightsSeen: (chainId, liveReadings) => this.#see((core) => core.heightsSeen(chainId, liveReadings)),
   };
   readonly rotations: Rotations;
   readonly #chains: ServedChains;
@@ -165,7 +161,7 @@ class CosignerShell implements Cosigner {
       ...deps,
       input: (run) => this.#core.queue(run),
       publicKey: (chainId) => this.#core.publicKey(chainId),
-      life: (chainId) => this.#core.lifeOf(chainId),
+      resetNumber: (chainId) => this.#core.resetNumberOf(chainId),
       denied: (chainId, node) => this.#leaveToOldSigner(chainId, node),
       keys: {
         chain: (chainId) => this.#core.keys.signedChain(chainId),
@@ -304,7 +300,7 @@ class CosignerShell implements Cosigner {
           mark: chain?.mark,
           nonces: chain?.nonces ?? 0,
           heightAlarm: chain?.heightAlarm,
-          resetNumber: chain?.life,
+          resetNumber: chain?.resetNumber,
           resetProblem: chain?.mismatch && mismatchProblem(chain.mismatch),
           leaderProblem: chain?.leaderProblem,
           pause: chain?.pause,

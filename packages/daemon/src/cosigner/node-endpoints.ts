@@ -10,10 +10,9 @@ import type { NodeEndpoint } from '@quorumsign/home';
 import type { AddressBook } from '@quorumsign/net/dial';
 import {
   createNodeDialer,
-  createNodeServer,
   type DialerStatus,
   type NodeDialer,
-  type NodeServer,
+  NodeServer,
   type SignerBackend,
 } from '@quorumsign/privval';
 import type { CosignerConfig } from './config.js';
@@ -87,7 +86,7 @@ export class NodeEndpoints {
    *
    * @param blame - is told the chain of the endpoint that cannot start
    * @returns one line of text for each endpoint that was started or stopped
-   * @throws PrivvalError if a server cannot start
+   * @throws Problem `node` if a server cannot start
    */
   async set(chains: readonly Chain[], blame?: (chainId: string) => void): Promise<string[]> {
     const wanted = new Map(chains.flatMap((chain) => chain.nodes.map((node) => [keyOf(chain, node), { chain, node }])));
@@ -132,7 +131,7 @@ export class NodeEndpoints {
     for (const { chain, entry, node } of this.#running.values()) {
       if (chain.chainId !== chainId || this.#nameOf(entry) !== name) continue;
       if (node.kind === 'dial') node.dialer.giveUp(reason, 'info');
-      else node.server.sendAway?.(reason);
+      else node.server.sendAway(reason);
     }
   }
 
@@ -207,7 +206,7 @@ export class NodeEndpoints {
     const backend = this.#deps.backendOf(chainId, this.#nameOf(node));
     if (node.kind === 'listen') {
       const { listen, tls } = node;
-      const server = createNodeServer(
+      const server = new NodeServer(
         { listen, tls, chainId, backend, signExtensions },
         { clock: systemClock, logger, date: () => new Date() },
       );

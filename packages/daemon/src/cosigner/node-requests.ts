@@ -4,7 +4,7 @@
  */
 
 import { type Logger, Throttle, ThrottledLog } from '@quorumsign/base';
-import { type EpochedCore, type Outcome, type RawOutcome, sentLife, withTimestamp } from '@quorumsign/core';
+import { type EpochedCore, type Outcome, type RawOutcome, sentResetNumber, withTimestamp } from '@quorumsign/core';
 import type { RawSignRequest, SignerBackend, SignRequest } from '@quorumsign/privval';
 import { formatHrs, parseSignBytes } from '@quorumsign/sign-state';
 import type { CosignerObserver, ObservedRequest } from './config.js';
@@ -16,8 +16,8 @@ export interface NodeRequestsDeps {
   /** Runs an input of the core. */
   input(run: (core: EpochedCore) => void): void;
   publicKey(chainId: string): Uint8Array | undefined;
-  /** In which life of a chain this cosigner signs; default 0. */
-  life?(chainId: string): number;
+  /** The reset number under which this cosigner signs a chain; default 0. */
+  resetNumber?(chainId: string): number;
   /** A node has got a refusal. */
   denied?(chainId: string, node: string): void;
   /** Without it, every chain has one key. */
@@ -128,7 +128,7 @@ export class NodeRequests {
     switch (outcome.kind) {
       case 'signed': {
         const publicKey = asked.key ?? this.#deps.publicKey(chainId) ?? new Uint8Array();
-        const resetNumber = sentLife(this.#deps.life?.(chainId) ?? 0);
+        const resetNumber = sentResetNumber(this.#deps.resetNumber?.(chainId) ?? 0);
         // A recovery and the guard in Redis believe a record only if its signature covers its bytes.
         const signed =
           signBytes && 'timestamp' in outcome ? withTimestamp(parseSignBytes(signBytes), outcome.timestamp) : undefined;

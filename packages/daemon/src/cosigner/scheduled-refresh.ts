@@ -39,7 +39,7 @@ export interface ScheduledRefreshDeps {
     epochStatus(): BriefStatus;
     authoriseChange(change: EpochChange): Promise<void>;
     withdrawFromChange(): Promise<void>;
-    assertNoKeyAside?(): Promise<void>;
+    assertNoKeyAside(): Promise<void>;
   };
   /** Proposes a refresh. @throws Error if the core refuses to propose it */
   propose(): NamedChange;
@@ -164,7 +164,7 @@ export class ScheduledRefresh {
 
   async #propose(): Promise<void> {
     try {
-      await this.#deps.cosigner.assertNoKeyAside?.();
+      await this.#deps.cosigner.assertNoKeyAside();
     } catch (error) {
       this.#holdUp(messageOf(error), 0);
       return;

@@ -3,10 +3,11 @@
  *
  * The validator is read by its keys in the modules' stores. The gRPC queries would need the chain's
  * address prefix, and a search through all validators. These keys are the same from SDK 0.45 to 0.55.
- * Every function throws QueryError.
+ * Every function throws Problem `QUERY_UNUSABLE` or `QUERY_LAGGING`.
  */
 
 import { createHash } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { bech32 } from '@scure/base';
 import { type Downtime, type DowntimeRule, downtimeRule, ONE } from './downtime.js';
 import {
@@ -16,7 +17,7 @@ import {
   Validator,
   ValidatorSigningInfo,
 } from './gen/cosmos-sdk/modules.js';
-import { type Answer, decode, malformed, QueryError, query, type Request } from './query.js';
+import { type Answer, decode, malformed, query, type Request } from './query.js';
 
 const SIGNING_INFO = { store: 'slashing', prefix: 0x01 };
 const VALIDATOR = { store: 'staking', prefix: 0x21 };
@@ -131,13 +132,13 @@ export async function readPlan({ request, heightMin }: Source): Promise<Fact<Pla
 
 async function readStore(source: Source, { store, prefix }: typeof VALIDATOR, address: Uint8Array): Promise<Answer> {
   const answer = await query(source.request, `/store/${store}/key`, Uint8Array.of(prefix, address.length, ...address));
-  if (answer === undefined) throw new QueryError('UNUSABLE', `the node does not show the store of ${store}`);
+  if (answer === undefined) throw new Problem('QUERY_UNUSABLE', `the node does not show the store of ${store}`);
   return recent(answer, source.heightMin);
 }
 
 function recent(answer: Answer, heightMin: bigint): Answer {
   if (answer.height >= heightMin) return answer;
-  throw new QueryError('LAGGING', 'the node that answers is behind the chain');
+  throw new Problem('QUERY_LAGGING', 'the node that answers is behind the chain');
 }
 
 function addressOf(key: Uint8Array): Uint8Array {

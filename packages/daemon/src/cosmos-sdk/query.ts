@@ -1,5 +1,6 @@
 /** One `abci_query`. The answer is an endpoint's word: it has no proof, and may have any shape. */
 
+import { Problem } from '@quorumsign/base';
 import { z } from 'zod';
 
 /** One JSON-RPC call to any endpoint of the chain. It must end, and must not reject. */
@@ -7,16 +8,6 @@ export type Request = (
   method: string,
   params: Readonly<Record<string, string>>,
 ) => Promise<{ readonly result: unknown } | { readonly problem: string }>;
-
-/** An answer says nothing that can be used. `LAGGING`: it is of a height that the chain has left behind. */
-export class QueryError extends Error {
-  readonly code: 'UNUSABLE' | 'LAGGING';
-
-  constructor(code: QueryError['code'], message: string) {
-    super(message);
-    this.code = code;
-  }
-}
 
 export interface Answer {
   /** Empty if a store lacks the key. */
@@ -43,22 +34,22 @@ const resultSchema = z.object({
 
 /**
  * @returns undefined if the application does not know the path
- * @throws QueryError
+ * @throws Problem `QUERY_UNUSABLE`
  */
 export async function query(request: Request, path: string, data?: Uint8Array): Promise<Answer | undefined> {
   const answer = await request('abci_query', { path, data: Buffer.from(data ?? []).toString('hex') });
-  if ('problem' in answer) throw new QueryError('UNUSABLE', answer.problem);
+  if ('problem' in answer) throw new Problem('QUERY_UNUSABLE', answer.problem);
   const response = resultSchema.safeParse(answer.result).data?.response;
   if (response === undefined) throw malformed(path);
   const { code, codespace, log, value, height } = response;
   if (UNKNOWN_REQUEST.includes(`${codespace} ${code}`) || (code !== 0 && codespace === '')) return undefined;
-  if (code !== 0) throw new QueryError('UNUSABLE', `the node answers ${path} with the error ${code}`);
+  if (code !== 0) throw new Problem('QUERY_UNUSABLE', `the node answers ${path} with the error ${code}`);
   // A store that lacks the height answers as if it lacked the key. Only the log differs.
   if (data !== undefined && !value && log !== '') throw malformed(path);
   return { value: Buffer.from(value ?? '', 'base64'), height: BigInt(height) };
 }
 
-/** @throws QueryError */
+/** @throws Problem `QUERY_UNUSABLE` */
 export function decode<T>(type: { decode(bytes: Uint8Array): T }, { value }: Answer, what: string): T {
   try {
     return type.decode(value);
@@ -67,6 +58,6 @@ export function decode<T>(type: { decode(bytes: Uint8Array): T }, { value }: Ans
   }
 }
 
-export function malformed(what: string): QueryError {
-  return new QueryError('UNUSABLE', `the node's answer for ${what} is malformed or too large`);
+export function malformed(what: string): Problem {
+  return new Problem('QUERY_UNUSABLE', `the node's answer for ${what} is malformed or too large`);
 }

@@ -1,10 +1,11 @@
 /** Puts the last reading of the modules together with the blocks that were seen since. */
 
+import type { ChainJson } from '../status/status-schema.js';
 import { blocksUntilJail, type DowntimeRule, type SeenBlock } from './downtime.js';
 import type { Fact, Plan, SigningInfo, Staking } from './modules.js';
 
 /** What the chain's blocks show. A `ChainView` of the chain watch fits. */
-export interface ChainSight {
+export interface ChainReading {
   readonly endpoints: readonly { readonly state: string; readonly height: bigint | undefined }[];
   readonly blockMs: number | undefined;
   /** Oldest first. */
@@ -13,7 +14,7 @@ export interface ChainSight {
 }
 
 /** Each part is undefined if it cannot be read. */
-export interface Reading {
+export interface ModulesReading {
   readonly height: bigint;
   readonly rule: DowntimeRule | undefined;
   readonly staking: Fact<Staking> | undefined;
@@ -21,37 +22,23 @@ export interface Reading {
   readonly plan: Fact<Plan> | undefined;
 }
 
-/** The `validator` of a chain in the status, whose schema explains the fields. */
-export interface ValidatorReport {
-  readonly height: string;
-  readonly valcons: string | null;
-  readonly moniker: string | null;
-  readonly state: 'active' | 'jailed' | 'tombstoned' | 'inactive' | 'unregistered' | 'unknown';
-  readonly jailedUntil: string | null;
-  readonly slashing: {
-    readonly window: number;
-    readonly missed: number;
-    readonly left: number;
-    readonly untilJailMs: number | null;
-  } | null;
-  readonly upgrade: { readonly name: string; readonly height: string } | null;
-}
+export type ValidatorReport = NonNullable<ChainJson['validator']>;
 
-export function reportOf(reading: Reading, sight: ChainSight): ValidatorReport {
+export function reportOf(reading: ModulesReading, shown: ChainReading): ValidatorReport {
   const [staking, info, plan] = [reading.staking?.value, reading.info?.value, reading.plan?.value];
-  const state = stateOf(reading, sight);
+  const state = stateOf(reading, shown);
   return {
     height: reading.height.toString(),
     valcons: info?.valcons ?? staking?.valcons ?? null,
     moniker: staking?.moniker ?? null,
     state,
     jailedUntil: state === 'jailed' ? (info?.jailedUntil ?? null) : null,
-    slashing: slashingOf(reading, sight, state === 'active'),
+    slashing: slashingOf(reading, shown, state === 'active'),
     upgrade: plan === undefined ? null : { name: plan.name, height: plan.height.toString() },
   };
 }
 
-function stateOf(reading: Reading, { isActive, blocks }: ChainSight): ValidatorReport['state'] {
+function stateOf(reading: ModulesReading, { isActive, blocks }: ChainReading): ValidatorReport['state'] {
   const [staking, info] = [reading.staking?.value, reading.info?.value];
   if (info?.isTombstoned) return 'tombstoned';
   // A jailing for downtime sets the time and clears the count, which rises only in the active set.
@@ -70,15 +57,15 @@ function stateOf(reading: Reading, { isActive, blocks }: ChainSight): ValidatorR
   return reading.staking !== undefined && !staking && !info ? 'unregistered' : 'unknown';
 }
 
-function slashingOf(reading: Reading, sight: ChainSight, isActive: boolean): ValidatorReport['slashing'] {
+function slashingOf(reading: ModulesReading, shown: ChainReading, isActive: boolean): ValidatorReport['slashing'] {
   const [rule, info] = [reading.rule, reading.info?.value];
   if (rule === undefined || info === undefined) return null;
-  const isCounted = isActive && sight.endpoints.some(({ state }) => state === 'live');
-  const blocks = isCounted ? blocksUntilJail(rule, info, sight.blocks) : undefined;
+  const isCounted = isActive && shown.endpoints.some(({ state }) => state === 'live');
+  const blocks = isCounted ? blocksUntilJail(rule, info, shown.blocks) : undefined;
   return {
     window: rule.window,
     missed: info.missed,
     left: Math.max(0, rule.missedMax - info.missed),
-    untilJailMs: blocks === undefined || sight.blockMs === undefined ? null : Math.round(blocks * sight.blockMs),
+    untilJailMs: blocks === undefined || shown.blockMs === undefined ? null : Math.round(blocks * shown.blockMs),
   };
 }

@@ -5,7 +5,8 @@
  * It has no timer. Its caller asks `isDue`, and then calls `read`. A usual reading has three requests.
  */
 
-import type { Clock } from '@quorumsign/base';
+import { type Clock, isProblem, type Problem } from '@quorumsign/base';
+import { highest } from '../chain-watch/reading.js';
 import type { DowntimeRule } from './downtime.js';
 import {
   type Fact,
@@ -17,8 +18,8 @@ import {
   type SigningInfo,
   type Staking,
 } from './modules.js';
-import { QueryError, type Request } from './query.js';
-import { type ChainSight, type Reading, reportOf, type ValidatorReport } from './report.js';
+import type { Request } from './query.js';
+import { type ChainReading, type ModulesReading, reportOf, type ValidatorReport } from './report.js';
 
 const USUAL_MS = 60_000;
 /** While the blocks show that the last reading is out of date. */
@@ -28,7 +29,7 @@ const MODULES_MS = 600_000;
 const WITHOUT_MODULES_MS = 3_600_000;
 const READING_AGE_MS_MAX = 300_000;
 const LAG_BLOCKS_MAX = 20n;
-/** After so many lower answers in a row, with no higher block in sight, the chain was rolled back. */
+/** After so many lower answers in a row, with no higher block in view, the chain was rolled back. */
 const ROLLBACK_ANSWERS = 2;
 
 type Dated<T> = (Fact<T> & { readonly atMs: number }) | undefined;
@@ -60,12 +61,12 @@ export class ValidatorReader {
    * @param keys - the key that signs, and then the other one of a rotation
    * @returns undefined on a chain without the modules, and while nothing recent is known
    */
-  report(keys: readonly Uint8Array[], sight: ChainSight): ValidatorReport | undefined {
+  report(keys: readonly Uint8Array[], shown: ChainReading): ValidatorReport | undefined {
     const kept = this.#recent(keys);
-    return kept && reportOf(kept, sight);
+    return kept && reportOf(kept, shown);
   }
 
-  isDue(keys: readonly Uint8Array[], { endpoints, blocks, isActive }: ChainSight): boolean {
+  isDue(keys: readonly Uint8Array[], { endpoints, blocks, isActive }: ChainReading): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs < this.#notBeforeMs || keys.length === 0) return false;
     if (!endpoints.some(({ state, height }) => height && (state === 'live' || state === 'stale'))) return false;
@@ -79,14 +80,14 @@ export class ValidatorReader {
   }
 
   /** @returns the reason, if no record of the validator could be read */
-  async read(keys: readonly Uint8Array[], sight: ChainSight): Promise<string | undefined> {
+  async read(keys: readonly Uint8Array[], shown: ChainReading): Promise<string | undefined> {
     this.#notBeforeMs = Number.POSITIVE_INFINITY;
     let waitMs = URGENT_MS;
     try {
-      const errors: QueryError[] = [];
+      const errors: Problem[] = [];
       const atMs = this.#clock.nowMs();
       await attempt(this.#readRule(atMs), errors);
-      const found = await this.#readFacts(keys, sight, atMs, errors);
+      const found = await this.#readFacts(keys, shown, atMs, errors);
       // An application without the SDK may answer every query with nothing.
       if (this.#kept || [this.#rule, found?.staking, found?.info, found?.plan].some((fact) => fact?.value))
         this.#kept = found;
@@ -94,7 +95,7 @@ export class ValidatorReader {
         waitMs = WITHOUT_MODULES_MS;
         return undefined;
       }
-      const isLagging = errors.some(({ code }) => code === 'LAGGING');
+      const isLagging = errors.some(({ code }) => code === 'QUERY_LAGGING');
       this.#lowerAnswers = isLagging ? this.#lowerAnswers + 1 : 0;
       if ([this.#kept?.staking, this.#kept?.info].some((fact) => fact?.atMs === atMs)) {
         this.#failures = 0;
@@ -102,13 +103,13 @@ export class ValidatorReader {
       }
       if (!isLagging)
         waitMs = Math.min(URGENT_MS * 2 ** this.#failures++, this.#kept === undefined ? MODULES_MS : USUAL_MS);
-      return errors[0]?.message;
+      return errors[0]?.text;
     } finally {
       this.#notBeforeMs = this.#clock.nowMs() + waitMs;
     }
   }
 
-  #recent(keys: readonly Uint8Array[]): (Kept & Reading) | undefined {
+  #recent(keys: readonly Uint8Array[]): (Kept & ModulesReading) | undefined {
     const kept = this.#kept;
     if (kept === undefined || !keys.some((key) => Buffer.compare(key, kept.key) === 0)) return undefined;
     const young = <T>(fact: Dated<T>): Dated<T> =>
@@ -139,11 +140,11 @@ export class ValidatorReader {
   /** What cannot be read stays as it was, and its error is added to `errors`. */
   async #readFacts(
     keys: readonly Uint8Array[],
-    sight: ChainSight,
+    shown: ChainReading,
     atMs: number,
-    errors: QueryError[],
+    errors: Problem[],
   ): Promise<Kept | undefined> {
-    const source = { request: this.#request, heightMin: this.#heightMin(keys, sight) };
+    const source = { request: this.#request, heightMin: this.#heightMin(keys, shown) };
     const dated = async <T>(reading: Promise<Fact<T> | undefined>): Promise<Dated<T>> => {
       const fact = await attempt(reading, errors);
       return fact && { ...fact, atMs };
@@ -159,29 +160,25 @@ export class ValidatorReader {
     }
     const best = all.findLast(({ staking }) => staking?.value) ?? all.find(({ info }) => info?.value) ?? all[0];
     const plan = (await dated(readPlan(source))) ?? this.#kept?.plan;
-    return best && { ...best, plan, atMs, wasActive: sight.isActive };
+    return best && { ...best, plan, atMs, wasActive: shown.isActive };
   }
 
-  #heightMin(keys: readonly Uint8Array[], { endpoints }: ChainSight): bigint {
+  #heightMin(keys: readonly Uint8Array[], { endpoints }: ChainReading): bigint {
     const live = endpoints.filter(({ state }) => state === 'live');
     const telling = live.length > 0 ? live : endpoints.filter(({ state }) => state !== 'other-chain');
-    const tip = highest(telling.map(({ height }) => height ?? 0n));
+    const tip = highest(1n, ...telling.map(({ height }) => height));
     const known = this.#recent(keys)?.height ?? 0n;
     const isRolledBack = this.#lowerAnswers >= ROLLBACK_ANSWERS && tip < known;
-    return highest([tip - LAG_BLOCKS_MAX, isRolledBack ? 0n : known]);
+    return highest(1n, tip - LAG_BLOCKS_MAX, isRolledBack ? 0n : known);
   }
 }
 
-async function attempt<T>(reading: Promise<T>, errors: QueryError[]): Promise<T | undefined> {
+async function attempt<T>(reading: Promise<T>, errors: Problem[]): Promise<T | undefined> {
   try {
     return await reading;
   } catch (error) {
-    if (!(error instanceof QueryError)) throw error;
+    if (!isProblem(error, 'endpoint')) throw error;
     errors.push(error);
     return undefined;
   }
-}
-
-function highest(heights: readonly bigint[]): bigint {
-  return heights.reduce((top, each) => (each > top ? each : top), 1n);
 }

@@ -2,9 +2,10 @@
 
 import { homePaths } from '@quorumsign/home';
 import type { Span } from '@quorumsign/home/history';
-import type { BlockReport } from '../chain/block-question.js';
 import { findOwn, type Height, type HeightReport, spanOf } from '../history/questions.js';
+import type { BlockReport } from './block-question.js';
 import { byKeyOfThen, type Conclusion, concludeHeight } from './conclusion.js';
+import { caseOf } from './requests.js';
 import { storyOf } from './story.js';
 
 export interface HeightReports {
@@ -21,15 +22,16 @@ export interface Explanation {
   readonly text: string;
 }
 
-/** The text begins with the chain's verdict if there is one, and ends with the events. */
+/** The text begins with the conclusion if there is one, and ends with the events. */
 export function explanationOf({ chain, height }: Height, reports: HeightReports, now: Date): Explanation {
   const { told } = reports;
-  const block = reports.block && byKeyOfThen(BigInt(height), told, reports.block);
-  const { verdicts, lines } = storyOf(BigInt(height), told, { block, now });
+  const known = caseOf({ chainId: chain, height: BigInt(height), reports: told, block: reports.block, now });
+  const block = reports.block && byKeyOfThen(known, reports.block);
+  const { verdicts, lines } = storyOf({ ...known, block });
   const onChain = block && {
     inclusion: block.inclusion,
     round: block.round ?? null,
-    ...concludeHeight(BigInt(height), told, block, now),
+    ...concludeHeight({ ...known, block }),
   };
   const ofChain = onChain === undefined ? [] : [`On the chain: ${onChain.text}`];
   const details = verdicts.filter((each) => !onChain?.text.includes(each)).map((each) => `- ${each}`);

@@ -1,55 +1,48 @@
-/** Explains the events at a height from the histories of the cosigners. The functions are pure. */
+/** The timeline of a height, and the outcome of each vote, from the histories of the cosigners. Pure. */
 
-import { pinnedIdOf, shellWord } from '@quorumsign/base';
-import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/home/history';
+import { pinnedIdOf } from '@quorumsign/base';
+import { type HistoryEntry, isRequest, refusalCode } from '@quorumsign/home/history';
 import { equalExceptTimestamp, tryParseSignBytes } from '@quorumsign/sign-state';
+import { CAUSES } from '../checks/causes.js';
 import type { HeightReport } from '../history/questions.js';
-import { type Known, unaskedVerdict } from './unasked.js';
+import {
+  type Case,
+  duration,
+  type Entry,
+  isSigned,
+  LATE_MS,
+  type Request,
+  reasonOf,
+  reasonsOf,
+  requestsAt,
+  startOf,
+  tookMs,
+  withCause,
+} from './requests.js';
+import { aroundUnasked } from './unasked.js';
 
-/** A vote counts as late if signing it takes longer than this. */
-export const LATE_MS = 1000;
 /** A sentry that lags asks within this time. A later request is for another run of the chain. */
 const LAG_MS_MAX = 600_000;
 
-/** Release 0.3.0 and older wrote no code beside these reasons. */
-const BELOW_MARK = /^height-regression|have a floor there$/;
-
-const LOST_LATER =
-  'all of it was signed in time. If a vote is not in the block all the same, it was lost after it had left the signer: look at the node and its peers';
-
-type Seen = HistoryEntry & { readonly cosigner: string };
-type Request = Seen & RequestEvent;
-
 export interface Story {
-  /** The outcome of each vote and proposal, with advice for the operator. */
+  /** The outcome of each vote and proposal. */
   readonly verdicts: readonly string[];
   /** One line for each event, ordered by the cosigners' clocks. */
   readonly lines: readonly string[];
 }
 
-export function storyOf(height: bigint, reports: readonly HeightReport[], known: Known = {}): Story {
-  // The chain has said whether the vote is in the block, so there is no need to guess.
-  const isDecided = Boolean(known.block?.inclusion ?? known.block?.haltedAt);
-  const seen = reports
-    .flatMap(({ cosigner, entries }) => entries.map((entry): Seen => ({ ...entry, cosigner })))
-    .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
-  const requests = seen.filter((entry): entry is Request => isRequest(entry));
-  const wanted = requests.filter((entry) => BigInt(entry.height) === height);
-  const silent = reports.flatMap(gapsOf);
-  const votes = byVote(wanted);
-  const isInTime = votes.length > 0 && votes.every((asked) => signedAfterMs(asked) <= LATE_MS);
-  const again = votes.flatMap((asked) => refusedAgain(asked) ?? []);
-  const advice =
-    again.length > 0 ? [adviceAfterReset(again)] : isInTime ? adviceFor(height, wanted, seen) : adviceBelowMark(wanted);
+export function storyOf(known: Case): Story {
+  const { height, reports, entries, asked } = known;
+  const votes = byVote(asked);
   return {
     verdicts: [
-      ...(wanted.length === 0 ? [unaskedVerdict(height, reports, known)] : []),
-      ...votes.map((asked) => verdictOf(asked, seen)),
+      ...(asked.length === 0 ? [aroundUnasked(known)] : []),
+      ...votes.map((vote) => outcomeOf(vote, entries)),
       ...votes.flatMap(relayWords),
-      ...silent,
-      ...advice.filter((each) => !isDecided || each !== LOST_LATER),
+      ...reports.flatMap(gapsOf),
+      ...leadsOf(votes, known),
     ],
-    lines: seen.filter((entry) => !isRequest(entry) || BigInt(entry.height) === height).map(lineOf),
+    lines: entries.filter((entry) => !isRequest(entry) || BigInt(entry.height) === height).map(lineOf),
   };
 }
 
@@ -68,26 +61,39 @@ function gapsOf({ cosigner, entries, problem, former }: HeightReport): string[] 
   return [`${cosigner} told ${entries.length === 0 ? 'nothing' : 'only a part'}: ${problem}`];
 }
 
-/** Returns advice for a height at which every vote was signed in time. */
-function adviceFor(height: bigint, wanted: readonly Request[], seen: readonly Seen[]): string[] {
-  const cause = causeOf(seen, Math.min(...wanted.map(startOf)), Math.max(...wanted.map(({ at }) => Date.parse(at))));
-  const before = seen.filter(
-    (entry): entry is Request => isRequest(entry) && BigInt(entry.height) === height - 1n && entry.step !== 'proposal',
-  );
-  const wasLate = byVote(before).some((asked) => signedAfterMs(asked) > LATE_MS);
-  return [
-    ...(cause === '' ? [] : [`${cause.trim()} No vote waited for that`]),
-    wasLate
-      ? `height ${height - 1n} was signed late, so the nodes may still have been behind here: quorumsign explain ${height - 1n}`
-      : lastAdvice(wanted),
-  ];
+/** What the histories suggest beside the chain's own word. */
+function leadsOf(votes: readonly (readonly Request[])[], known: Case): string[] {
+  const { chainId, asked } = known;
+  if (votes.length === 0) return [];
+  if (votes.some((vote) => refusedAgain(vote)))
+    return [withCause('this height was asked for again, and refused', 'below-mark', chainId)];
+  if (votes.every((vote) => signedAfterMs(vote) <= LATE_MS)) {
+    const meanwhile = eventsDuring(asked, known.entries).trim();
+    return [...(meanwhile === '' ? [] : [`${meanwhile} No vote waited for that`]), ...afterSigningInTime(known)];
+  }
+  // A validator that has moved here has no history of the first heights of its chain. A request that
+  // was not refused shows that the mark passed this height only later.
+  const codes = asked.flatMap((each) => (each.kind === 'refused' ? [refusalCode(each)] : []));
+  const isBelowMark = codes.length === asked.length && codes.includes('MARK');
+  return isBelowMark ? [withCause('a higher height was signed before', 'below-mark', chainId)] : [];
 }
 
-function lastAdvice(wanted: readonly Request[]): string {
-  const refused = wanted.filter(({ kind }) => kind === 'refused');
-  if (refused.length === 0) return LOST_LATER;
-  const nodes = [...new Set(refused.map(({ node }) => node))].join(' and ');
-  return `${nodes} was REFUSED (${refused.flatMap(reasonOf).at(-1)}), but another request for each vote was signed. That costs no vote if the node was only behind, or wanted another block. If it follows another chain, or one that has begun again, it gets no votes: see its log`;
+function afterSigningInTime({ chainId, height, requests, asked, block }: Case): string[] {
+  const before = requestsAt(height - 1n, requests).filter(({ step }) => step !== 'proposal');
+  if (byVote(before).some((vote) => signedAfterMs(vote) > LATE_MS))
+    return [
+      `height ${height - 1n} was signed late, so the nodes may still have been behind here: quorumsign explain ${height - 1n}`,
+    ];
+  const refused = asked.filter(({ kind }) => kind === 'refused');
+  if (refused.length > 0) {
+    const nodes = [...new Set(refused.map(({ node }) => node))].join(' and ');
+    const shown = `${nodes} was REFUSED (${refused.flatMap(reasonOf).at(-1)}), but another request for each vote was signed`;
+    return [withCause(shown, 'node-differs', chainId)];
+  }
+  // The chain has said whether the vote is in the block, so there is no need to guess.
+  if (block?.inclusion ?? block?.haltedAt) return [];
+  const { words, next } = CAUSES['vote-lost'];
+  return [`all of it was signed in time. If a vote is not in the block all the same, ${words}. ${next}`];
 }
 
 /**
@@ -97,32 +103,13 @@ function lastAdvice(wanted: readonly Request[]): string {
  */
 function refusedAgain(asked: readonly Request[]): Request | undefined {
   const last = asked.findLast(({ kind }) => kind === 'refused');
-  const signed = asked.filter(({ kind }) => kind === 'signed');
+  const signed = asked.filter(isSigned);
   const lastSigned = signed.at(-1);
   if (last === undefined || lastSigned === undefined) return undefined;
   const laterMs = Date.parse(last.at) - Date.parse(lastSigned.at);
   // Behind an address that nodes dial, several nodes have one name, and ask at the same moment.
   const isSameNode = laterMs > LATE_MS && signed.some(({ node }) => node === last.node);
   return isSameNode || laterMs > LAG_MS_MAX ? last : undefined;
-}
-
-function adviceAfterReset(refused: readonly Request[]): string {
-  return `this height was asked for again, and refused. If the chain has begun again under the same id, see quorumsign state reset ${shellWord(refused[0]?.chain ?? '')}. Otherwise the node went back to an old height, and must catch up`;
-}
-
-/** A validator that has moved here has no history of the first heights of its chain. */
-function adviceBelowMark(wanted: readonly Request[]): string[] {
-  const refused = wanted.find(isRefusedByMark);
-  // A request that was not refused shows that the mark passed this height only later.
-  if (refused === undefined || wanted.some(({ kind }) => kind !== 'refused')) return [];
-  return [
-    `a higher height was signed before. If the chain has begun again under the same id, see quorumsign state reset ${shellWord(refused.chain)}. Otherwise the node is behind, and must catch up`,
-  ];
-}
-
-function isRefusedByMark(request: Request): boolean {
-  if (request.kind !== 'refused') return false;
-  return request.code === undefined ? BELOW_MARK.test(request.reason) : request.code === 'MARK';
 }
 
 function byVote(requests: readonly Request[]): (readonly Request[])[] {
@@ -138,18 +125,18 @@ function nameOf({ step, round }: Request): string {
  * was not signed.
  */
 function signedAfterMs(asked: readonly Request[]): number {
-  const signed = asked.find(({ kind }) => kind === 'signed');
-  return signed === undefined ? Number.POSITIVE_INFINITY : Date.parse(signed.at) - Math.min(...asked.map(startOf));
+  const signed = asked.find(isSigned);
+  return signed === undefined ? Number.POSITIVE_INFINITY : tookMs(signed, asked);
 }
 
 /** @param asked - all requests for one vote or proposal, in the order of their ends */
-function verdictOf(asked: readonly Request[], seen: readonly Seen[]): string {
+function outcomeOf(asked: readonly Request[], seen: readonly Entry[]): string {
   const [first] = asked;
   if (first === undefined) return '';
   const name = nameOf(first);
   const again = refusedAgain(asked);
   if (again !== undefined) {
-    const earlier = asked.find(({ kind }) => kind === 'signed')?.at;
+    const earlier = asked.find(isSigned)?.at;
     return `${name}: REFUSED for ${again.node} at ${again.at}: ${reasonOf(again)[0]}. An earlier request was signed, at ${earlier}.`;
   }
   const why = first.step === 'proposal' ? 'Each built a block of its own, as nodes do' : 'Find out why they disagree';
@@ -157,14 +144,13 @@ function verdictOf(asked: readonly Request[], seen: readonly Seen[]): string {
   const disagree = areDifferent(asked)
     ? ` The nodes asked for different blocks. Only one was signed, so that is safe.${late === '' ? ` ${why}.` : late}`
     : late;
-  const tookMs = signedAfterMs(asked);
-  if (tookMs <= LATE_MS) return `${name}: signed ${tookMs} ms after the first node had asked.${disagree}`;
-  const sinceMs = Math.min(...asked.map(startOf));
-  const cause = causeOf(seen, sinceMs, Math.max(...asked.map(({ at }) => Date.parse(at))));
+  const ms = signedAfterMs(asked);
+  if (ms <= LATE_MS) return `${name}: signed ${duration(ms)} after the first node had asked.${disagree}`;
+  const meanwhile = eventsDuring(asked, seen);
   const reasons = reasonsOf(asked);
-  if (tookMs === Number.POSITIVE_INFINITY) return `${name}: NOT signed. ${reasons}.${cause}${disagree}`;
+  if (ms === Number.POSITIVE_INFINITY) return `${name}: NOT signed. ${reasons}.${meanwhile}${disagree}`;
   const until = reasons === '' ? '' : ` Until then: ${reasons}.`;
-  return `${name}: signed late, ${(tookMs / 1000).toFixed(1)} s after the first node had asked.${until}${cause}${disagree}`;
+  return `${name}: signed late, ${duration(ms)} after the first node had asked.${until}${meanwhile}${disagree}`;
 }
 
 /** Describes the nodes that asked long after the first one. */
@@ -173,15 +159,17 @@ function lateNodes(asked: readonly Request[]): string {
   return [...new Set(asked.map(({ node }) => node))]
     .map((node) => ({ node, ms: Math.min(...asked.filter((each) => each.node === node).map(startOf)) - sinceMs }))
     .filter(({ ms }) => ms > LATE_MS)
-    .map(({ node, ms }) => ` ${node} asked only ${(ms / 1000).toFixed(1)} s later: it hung or was behind, see its log.`)
+    .map(({ node, ms }) => ` ${node} asked only ${duration(ms)} later: it hung or was behind, see its log.`)
     .join('');
 }
 
-/** Describes the lost peers, refused peers and new leaders in a time span. */
-function causeOf(seen: readonly Seen[], fromMs: number, toMs: number): string {
+/** Describes the lost peers, refused peers and new leaders while these requests were open. */
+function eventsDuring(asked: readonly Request[], seen: readonly Entry[]): string {
+  const fromMs = Math.min(...asked.map(startOf));
+  const toMs = Math.max(...asked.map(({ at }) => Date.parse(at)));
   const around = seen.filter(({ at }) => Date.parse(at) >= fromMs - LATE_MS && Date.parse(at) <= toMs);
   // A cosigner that stops loses all its peers, but it is the one that is away.
-  const isStopping = ({ cosigner, at }: Seen): boolean =>
+  const isStopping = ({ cosigner, at }: Entry): boolean =>
     seen.some((each) => {
       const laterMs = Date.parse(each.at) - Date.parse(at);
       return (
@@ -219,28 +207,13 @@ function causeOf(seen: readonly Seen[], fromMs: number, toMs: number): string {
   ].join('');
 }
 
-/** Each clause once, in the order of the requests. Several cosigners give reasons that mostly agree. */
-export function reasonsOf(asked: readonly RequestEvent[]): string {
-  return [...new Set(asked.flatMap(reasonOf).flatMap((reason) => reason.split('; ')))].join('; ');
-}
-
-/** Returns the reason why a request got no signature. */
-function reasonOf(entry: RequestEvent): string[] {
-  if (entry.kind === 'signed') return [];
-  return ['reason' in entry ? entry.reason : 'the node had gone before it got an answer'];
-}
-
-function startOf({ at, ms }: Request): number {
-  return Date.parse(at) - ms;
-}
-
 function areDifferent(asked: readonly Request[]): boolean {
   // Another cosigner may say anything.
   const [first, ...others] = asked.flatMap(({ bytes }) => tryParseSignBytes(Buffer.from(bytes, 'base64')) ?? []);
   return first !== undefined && others.some((each) => !equalExceptTimestamp(first, each));
 }
 
-function lineOf(entry: Seen): string {
+function lineOf(entry: Entry): string {
   return `${entry.at.slice(11, 23)}  ${entry.cosigner.padEnd(10)}  ${wordsOf(entry)}`;
 }
 

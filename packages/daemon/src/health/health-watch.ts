@@ -6,16 +6,16 @@
 import { readFile } from 'node:fs/promises';
 import type { Logger } from '@quorumsign/base';
 import { type BadChain, type Config, homePaths, loadUsableConfig } from '@quorumsign/home';
-import type { Check, HomeCheck } from '../checks/check.js';
+import type { Check, HomeCheck, RunningCheck } from '../checks/check.js';
 import { type HomeFacts, homeFacts } from '../checks/home/facts.js';
 import { checkRunning, identityOf, runHomeCheck, unanswered, warningsOf } from '../checks/run-checks.js';
 import { type Inside, runningFacts } from '../checks/running/facts.js';
 import { Memory } from '../checks/running/memory.js';
-import { CHECKS } from '../checks/table.js';
-import type { Other } from '../cluster/others.js';
+import { HOME_CHECKS } from '../checks/table.js';
 import type { DaemonContext } from '../context.js';
-import { type Finding, findingText } from '../status/findings.js';
-import { type ConsoleStatus, renderStatus } from '../status/status.js';
+import type { Other } from '../peer-questions/others.js';
+import { findingText } from '../status/findings.js';
+import type { Finding, StatusJson } from '../status/status-schema.js';
 
 const CHECK_INTERVAL_MS = 60_000;
 /** The parts that find these kinds of warnings log them at once. */
@@ -25,7 +25,8 @@ export interface HealthWatchDeps {
   readonly home: string;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
   readonly context: Pick<DaemonContext, 'now' | 'every' | 'environment'>;
-  readonly checks?: readonly Check[];
+  /** In the place of the table. */
+  readonly checks?: { readonly home: readonly HomeCheck[]; readonly running: readonly RunningCheck[] };
 }
 
 export class HealthWatch {
@@ -36,7 +37,7 @@ export class HealthWatch {
   readonly #begunMs = new Map<Check, number>();
   #config: Config;
   #logged = new Map<string, Finding>();
-  #running: { readonly status: () => ConsoleStatus; readonly cancel: () => void } | undefined;
+  #running: { readonly status: () => StatusJson; readonly cancel: () => void } | undefined;
   #read: { readonly text: string; readonly bad: Promise<readonly BadChain[]> } | undefined;
 
   constructor(config: Config, deps: HealthWatchDeps) {
@@ -45,7 +46,7 @@ export class HealthWatch {
   }
 
   /** @param status - gives a status that has been through {@link judge} */
-  start(status: () => ConsoleStatus): void {
+  start(status: () => StatusJson): void {
     this.#running = { status, cancel: this.#deps.context.every(CHECK_INTERVAL_MS, () => this.#look()) };
     this.#look();
   }
@@ -68,24 +69,22 @@ export class HealthWatch {
   }
 
   /** The same status with its findings and warnings. */
-  judge(status: ConsoleStatus, others: readonly Other[], inside: Inside): ConsoleStatus {
+  judge(status: StatusJson, others: readonly Other[], inside: Inside): StatusJson {
     const nowMs = this.#deps.context.now().getTime();
-    const facts = runningFacts({ own: renderStatus(status), others, inside, nowMs, memory: this.#memory });
+    const facts = runningFacts({ own: status, others, inside, nowMs, memory: this.#memory });
     const late = [...this.#begunMs].flatMap(([check, ms]) => (nowMs - ms < CHECK_INTERVAL_MS ? [] : unanswered(check)));
-    const findings = checkRunning(facts, [...this.#ofHome.values(), late].flat(), this.#deps.checks);
+    const findings = checkRunning(facts, [...this.#ofHome.values(), late].flat(), this.#deps.checks?.running);
     return { ...status, findings, warnings: warningsOf(findings) };
   }
 
   #look(): void {
-    const { home, context, logger, checks = CHECKS } = this.#deps;
+    const { home, context, logger, checks } = this.#deps;
     const badEntries = (): Promise<readonly BadChain[]> => this.#badEntries();
     const facts = homeFacts({ home, config: this.#config, isRunning: true, badEntries }, context);
     // A check that hangs is not begun again, or it would use up the threads that the store needs.
-    const runs = checks.flatMap((check) =>
-      check.needs === 'home' && check.also.includes('watch') && !this.#begunMs.has(check)
-        ? this.#run(check, facts)
-        : [],
-    );
+    const runs = (checks?.home ?? HOME_CHECKS)
+      .filter((check) => check.also.includes('watch') && !this.#begunMs.has(check))
+      .map((check) => this.#run(check, facts));
     Promise.all(runs)
       .then(() => this.#log())
       .catch((error: unknown) => logger.warn({ reason: String(error) }, 'the warnings cannot be logged'));

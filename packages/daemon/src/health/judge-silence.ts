@@ -1,6 +1,7 @@
 /**
- * Decides whether a validator gets no signatures on a chain, and why. It is pure, and judges the
- * whole cluster. `status`, the page, `doctor`, the log and the metrics all show this verdict.
+ * Decides whether a validator gets no signatures on a chain. It is pure, and judges the whole cluster by
+ * what the cosigners have seen. It is given no reading of an endpoint, so none can hide a silence. The
+ * table of checks names the cause, and says what to do.
  *
  * A fault that a cosigner can see is a silence after 20 s without a new vote. If nothing is asked,
  * only time tells a stuck node from a slow chain, so that takes longer. Both leave room for a look
@@ -9,9 +10,7 @@
 
 import { compareHrs, formatHrs, type Hrs, STEP_NUMBER, type Step } from '@quorumsign/sign-state';
 import { RELAY_WORDS, relayState } from '../status/node-view.js';
-import type { OnChain } from '../status/on-chain.js';
-import type { Progress, SilenceCause, Unsigned } from '../status/silence.js';
-import type { NodeJson } from '../status/status.js';
+import type { NodeJson, Progress, SILENCE_CAUSES, Unsigned } from '../status/status-schema.js';
 import { GAPS_MAX } from './request-record.js';
 
 /** Far longer than an election, or a node's move to another cosigner. */
@@ -34,8 +33,6 @@ export interface ChainReport extends Omit<Progress, 'quietMs'> {
 }
 
 export interface ChainFacts {
-  /** The validator's address. */
-  readonly address: string;
   /** `silenceAfter` of the chain. */
   readonly silenceAfterMs: number | undefined;
   /** Time since any mark rose. Null if the cluster has never voted. */
@@ -47,19 +44,17 @@ export interface ChainFacts {
   readonly unready: { readonly forMs: number; readonly reason: string } | undefined;
   /** For how long no cosigner has had a node. 0 if one has, or may have. */
   readonly unservedMs: number;
-  /** What RPC endpoints show. It only chooses the words, so that no endpoint can hide a silence. */
-  readonly onChain?: OnChain | undefined;
 }
 
-export interface Verdict {
-  readonly cause: SilenceCause;
+export interface Silence {
+  readonly kind: (typeof SILENCE_CAUSES)[number];
   readonly forMs: number;
-  /** The last reason, and what to do. */
-  readonly why: string;
+  /** The last failure, in words. */
+  readonly seen: string;
 }
 
 /** @returns undefined if the validator votes, or is not expected to */
-export function judgeSilence(facts: ChainFacts): Verdict | undefined {
+export function judgeSilence(facts: ChainFacts): Silence | undefined {
   const { reports, quietMs, unready, unservedMs } = facts;
   // The operator has taken all nodes away, as from the old id of an upgraded chain.
   if (reports.length >= facts.members && reports.every(({ nodes }) => nodes.length === 0)) return undefined;
@@ -71,11 +66,11 @@ export function judgeSilence(facts: ChainFacts): Verdict | undefined {
   const isQuietLong = quietMs !== null && (quietMs >= limitMs || Math.min(quietMs, lackMs) >= faultMs);
   if (!hasFailedLong && !isQuietLong) return onlyPrevotes(reports, limitMs);
   const forMs = Math.max(quietMs ?? 0, failing?.firstAgeMs ?? 0);
-  return { forMs, ...causeOf(facts, failing) };
+  return { forMs, ...lastSeen(facts, failing) };
 }
 
 /** Prevotes raise the marks, but only precommits get into blocks. */
-function onlyPrevotes(reports: readonly ChainReport[], limitMs: number): Verdict | undefined {
+function onlyPrevotes(reports: readonly ChainReport[], limitMs: number): Silence | undefined {
   const asked = reports.filter(({ signed }) => signed !== null && signed.ageMs < limitMs);
   if (asked.length === 0 || asked.some(({ withoutPrecommitMs }) => withoutPrecommitMs === undefined)) return undefined;
   const forMs = Math.max(...asked.map(({ withoutPrecommitMs = 0 }) => withoutPrecommitMs));
@@ -85,7 +80,7 @@ function onlyPrevotes(reports: readonly ChainReport[], limitMs: number): Verdict
     ...nodes.flatMap(({ lastFailure: last }) => (last?.cause === 'protocol' && last.ageMs < forMs ? last.error : [])),
   ]);
   if (forMs < FAULT_MS || problem === undefined) return undefined;
-  return { cause: 'refused', forMs, why: `Prevotes do not count: they are signed, but no precommit is. ${problem}` };
+  return { kind: 'refused', forMs, seen: `Prevotes do not count: they are signed, but no precommit is. ${problem}` };
 }
 
 /** Time since a node of any cosigner got a new signature. Infinite if none is known. */
@@ -157,78 +152,29 @@ function aboveMarks({ asked }: Unsigned, reports: readonly ChainReport[]): numbe
   return Math.min(1, ...reports.flatMap(({ mark }) => (mark === undefined ? [] : [compareHrs(hrs, mark)])));
 }
 
-function causeOf(facts: ChainFacts, failing: Failing | undefined): Omit<Verdict, 'forMs'> {
+/** The kind of the silence, and the last thing that the cosigners have seen. */
+function lastSeen(facts: ChainFacts, failing: Failing | undefined): Omit<Silence, 'forMs'> {
   const { unready, unservedMs, quietMs } = facts;
-  if (unready !== undefined)
-    return {
-      cause: 'no-quorum',
-      why: `${sentence(unready.reason)} Start the cosigners that are away, or see their logs`,
-    };
-  if (failing !== undefined && (unservedMs === 0 || failing.lastAgeMs < RECENT_MS)) return failureCause(failing);
-  const heard = facts.reports.filter(({ isHeard }) => isHeard);
-  const broken = heard
-    .flatMap(({ nodes }) => nodes)
+  if (unready !== undefined) return { kind: 'no-quorum', seen: unready.reason };
+  if (failing !== undefined && (unservedMs === 0 || failing.lastAgeMs < RECENT_MS)) return ofLastRequest(failing);
+  const nodes = facts.reports.flatMap((each) => (each.isHeard ? each.nodes : []));
+  const broken = nodes
     .flatMap(({ address, lastFailure }) => (lastFailure === undefined ? [] : [{ address, ...lastFailure }]))
     .sort((a, b) => a.ageMs - b.ageMs);
   // A request that is too large or cannot be read ends its connection, and reaches no cosigner.
   const unread = broken.find(({ cause, ageMs }) => cause === 'protocol' && ageMs < (quietMs ?? 0));
   if (unread !== undefined)
-    return { cause: 'refused', why: `A request of ${unread.address} could not be read: ${unread.error}` };
-  if (unservedMs > 0) {
-    // A relay says how it stands now. The last failure of its link may be long over.
-    const relay = relayState(heard.flatMap(({ nodes }) => nodes));
-    const words = RELAY_WORDS.get(relay ?? '');
-    if (words !== undefined) {
-      const whom = relay === 'away' || relay === 'waiting' ? 'relay' : 'node';
-      return { cause: 'no-node', why: `No node is connected: ${words}. See whether the ${whom} runs, and its log` };
-    }
-    const last = broken[0] === undefined ? '' : ` ${broken[0].address}: ${sentence(broken[0].error)}`;
-    return { cause: 'no-node', why: `No node is connected.${last} See whether the node runs, and its log` };
-  }
-  const known = whyByChain(facts);
-  const why = [
-    known?.text ??
-      `A node is connected, but asks for no votes. See whether it is stuck or catching up, whether the chain has halted, and whether validator ${facts.address} is in the active set and not jailed`,
-    ...(known?.mayBeNormal === false
-      ? []
-      : ['If such pauses are normal on this chain, set its silenceAfter in quorumsign.yaml']),
-  ];
-  return { cause: 'not-asked', why: why.join('. ') };
+    return { kind: 'refused', seen: `A request of ${unread.address} could not be read: ${unread.error}` };
+  if (unservedMs === 0) return { kind: 'not-asked', seen: 'A node is connected, but asks for no votes' };
+  // A relay says how it stands now. The last failure of its link may be long over.
+  const ofRelay = RELAY_WORDS.get(relayState(nodes) ?? '');
+  if (ofRelay !== undefined) return { kind: 'no-node', seen: `No node is connected: ${ofRelay}` };
+  const [last] = broken;
+  return { kind: 'no-node', seen: `No node is connected${last ? `. ${last.address}: ${last.error}` : ''}` };
 }
 
-/** Why connected nodes ask for nothing. Undefined if the endpoints do not show it. */
-function whyByChain({ onChain, address, reports }: ChainFacts): { text: string; mayBeNormal: boolean } | undefined {
-  const tipOf = (wanted: string): bigint | undefined =>
-    highest(
-      (onChain?.endpoints ?? []).flatMap(({ state, height }) => (state === wanted && height ? BigInt(height) : [])),
-    );
-  const [live, stale] = [tipOf('live'), tipOf('stale')];
-  const signed = highest(reports.flatMap(({ mark }) => mark?.height ?? [])) ?? 0n;
-  if (live !== undefined && onChain?.active === false) {
-    const text = `Validator ${address} is not in the active set at height ${onChain.height}. See whether it is jailed, or has too little stake`;
-    return { text, mayBeNormal: false };
-  }
-  if (live !== undefined && live > signed && onChain?.active === true) {
-    const text = `The chain is at height ${live}, and the validator is in the active set, but its nodes ask for no votes. They are stuck or catching up: see their logs`;
-    return { text, mayBeNormal: false };
-  }
-  // An endpoint below the last vote is only stale.
-  if (live !== undefined || stale === undefined || stale < signed - 1n) return undefined;
-  const text = `No RPC endpoint has a block above height ${stale}. The chain has halted, or those nodes are stuck too`;
-  return { text, mayBeNormal: true };
-}
-
-function highest(heights: readonly bigint[]): bigint | undefined {
-  return heights.toSorted((a, b) => (a < b ? -1 : 1)).at(-1);
-}
-
-function failureCause({ outcome, reason, asked, nodes }: Failing): Omit<Verdict, 'forMs'> {
+function ofLastRequest({ outcome, reason, asked, nodes }: Failing): Omit<Silence, 'forMs'> {
   const what = `The last request of ${nodes.join(' and ')}${asked === null ? '' : `, for ${formatHrs(asked)},`}`;
-  const look = asked === null ? "See the node's configuration and log" : `See quorumsign explain ${asked.height}`;
-  if (outcome === 'refused') return { cause: 'refused', why: `${what} was refused: ${sentence(reason)} ${look}` };
-  return { cause: 'no-quorum', why: `${what} was not signed in time: ${sentence(reason)} ${look}` };
-}
-
-function sentence(text: string): string {
-  return text.endsWith('.') ? text : `${text}.`;
+  if (outcome === 'refused') return { kind: 'refused', seen: `${what} was refused: ${reason}` };
+  return { kind: 'no-quorum', seen: `${what} was not signed in time: ${reason}` };
 }

@@ -1,8 +1,8 @@
 /** The kinds of requests that this cosigner has refused on one chain, and that nobody has signed since. It reads no clock. */
 
-import type { ConsoleChain } from '../status/status.js';
+import type { ChainJson } from '../status/status-schema.js';
 
-type Refusals = NonNullable<ConsoleChain['refusals']>;
+type Refusals = NonNullable<ChainJson['refusals']>;
 export type Refusal = Pick<Refusals['open'][number], 'kind' | 'node' | 'reason'>;
 
 /** A node that is still there asks for votes and for its key far more often. */

@@ -6,7 +6,7 @@
 import { blockTimeMs } from '@quorumsign/base';
 import { NODES_MAX } from '@quorumsign/home';
 import { compareHrs, type Hrs } from '@quorumsign/sign-state';
-import type { Progress, Unsigned } from '../status/silence.js';
+import type { Progress, Unsigned } from '../status/status-schema.js';
 
 /** The usual gap is taken from so many heights. */
 export const GAPS_MAX = 30;

@@ -7,12 +7,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '@quorumsign/base';
 import type { Config } from '@quorumsign/home';
 import { parseSignBytes, type Step } from '@quorumsign/sign-state';
-import { ProposalTally } from '../chain/proposal-tally.js';
 import type { ChainWatch, SeenPrecommit } from '../chain-watch/chain-watch.js';
-import type { Other } from '../cluster/others.js';
 import type { ObservedRequest } from '../cosigner/config.js';
-import { groupBy } from '../status/names.js';
-import type { ConsoleChain } from '../status/status.js';
+import type { Other } from '../peer-questions/others.js';
+import type { OwnChain } from '../status/own-status.js';
+import type { ChainJson } from '../status/status-schema.js';
+import { groupBy } from '../status/words.js';
+import { ProposalTally } from './proposal-tally.js';
 import { type Refusal, RefusalRecord } from './refusal-record.js';
 import type { Failure } from './request-record.js';
 
@@ -95,23 +96,18 @@ export class RequestWatch {
     await Promise.all(reads);
   }
 
-  /** @param chains - with `onChain` */
-  addTo(chains: readonly ConsoleChain[]): ConsoleChain[] {
+  report(
+    { chainId, pause, publicKey, resetNumber = 0 }: OwnChain,
+    hasRpc: boolean,
+  ): Pick<ChainJson, 'proposals' | 'refusals'> {
+    const watched = this.#chains.get(chainId);
+    if (watched === undefined) return {};
+    // These refusals are meant, and must not raise a finding afterwards.
+    if (pause !== undefined || publicKey === undefined) watched.refusals.forget();
+    // The heights of a chain that has begun again are new ones.
+    if (resetNumber !== (watched.resetNumber ?? resetNumber)) watched.proposals = new ProposalTally();
+    watched.resetNumber = resetNumber;
     const nowMs = this.#clock.nowMs();
-    return chains.map((chain) => {
-      const { chainId, pause, publicKey, onChain, resetNumber = 0 } = chain;
-      const watched = this.#chains.get(chainId);
-      if (watched === undefined) return chain;
-      // These refusals are meant, and must not raise a finding afterwards.
-      if (pause !== undefined || publicKey === undefined) watched.refusals.forget();
-      // The heights of a chain that has begun again are new ones.
-      if (resetNumber !== (watched.resetNumber ?? resetNumber)) watched.proposals = new ProposalTally();
-      watched.resetNumber = resetNumber;
-      return {
-        proposals: watched.proposals.report(onChain !== undefined, nowMs),
-        refusals: watched.refusals.report(nowMs),
-        ...chain,
-      };
-    });
+    return { proposals: watched.proposals.report(hasRpc, nowMs), refusals: watched.refusals.report(nowMs) };
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Watches all chains of a running cosigner for a silence. It adds the verdict to the status, and logs
+ * Watches all chains of a running cosigner for a silence. It adds it to the status, and logs
  * when a silence begins and ends. Nothing that is signed depends on it.
  */
 
@@ -7,13 +7,12 @@ import type { Clock, Logger } from '@quorumsign/base';
 import { type Config, formatDuration } from '@quorumsign/home';
 import { historyBegin, lastSignedOfEach } from '@quorumsign/home/history';
 import { type Hrs, isFloor } from '@quorumsign/sign-state';
-import { inTurns } from '../cluster/in-turns.js';
-import type { Other } from '../cluster/others.js';
-import type { CosignerStatus } from '../cosigner/cosigner-status.js';
-import type { Silence } from '../status/silence.js';
-import { type ConsoleChain, type ConsoleStatus, renderStatus, type StatusJson } from '../status/status.js';
-import { ageInWords } from '../status/time-words.js';
-import type { Verdict } from './judge-silence.js';
+import type { Other } from '../peer-questions/others.js';
+import type { OwnChain } from '../status/own-status.js';
+import type { ChainJson, StatusJson } from '../status/status-schema.js';
+import { ageInWords } from '../status/words.js';
+import { inTurns } from './in-turns.js';
+import type { Silence } from './judge-silence.js';
 import { type Failure, GAPS_MAX, RequestRecord } from './request-record.js';
 import { SilenceFacts } from './silence-facts.js';
 
@@ -66,7 +65,7 @@ export class SilenceWatch {
         for (const { height, round, step, node, at } of entries.reverse())
           requests.signed({ height: BigInt(height), round, step }, node, Math.min(nowMs, Date.parse(at) + offsetMs));
         requests.restarted();
-        this.#chains.set(chainId, new SilenceFacts(chainId, requests, nowMs));
+        this.#chains.set(chainId, new SilenceFacts(requests, nowMs));
       }
     } catch (error) {
       // Without a history, every mark counts as a vote. A false alarm is better than none.
@@ -100,94 +99,69 @@ export class SilenceWatch {
     this.#watchOf(chainId).requests.failed(failure, this.#deps.clock.nowMs());
   }
 
-  /** The chains of a status, each with its progress and its silence. */
-  chainsOf({ chains, ready }: Pick<CosignerStatus, 'chains' | 'ready'>): ConsoleChain[] {
+  /** @param isReady - of this cosigner */
+  report({ chainId, mark, pause }: OwnChain, isReady: boolean): Pick<ChainJson, 'progress' | 'silence'> {
     const nowMs = this.#deps.clock.nowMs();
     const wallMs = this.#deps.now().getTime();
-    return chains.map((chain) => {
-      const { chainId, mark } = chain;
-      const watch = this.#watchOf(chainId);
-      const vote = mark === undefined || isFloor(mark) ? undefined : mark;
-      const quietMs = vote === undefined || vote.timeMs < this.#firstStartMs ? null : Math.max(0, wallMs - vote.timeMs);
-      // Here and not at the next look, so that the others get a mark and its age together.
-      watch.marks.see('', { mark: vote, quietMs }, nowMs);
-      watch.seeHold(chain.pause !== undefined);
-      const verdict = watch.verdict(ready, nowMs);
-      const silence: Silence | undefined = verdict && {
-        chainId,
-        cause: verdict.cause,
-        sinceMs: Math.round(wallMs - verdict.forMs),
-        text: `No new signature for ${ageInWords(verdict.forMs)}. ${verdict.why}`,
-      };
-      return { progress: watch.progress(nowMs), silence, ...chain };
-    });
+    const watch = this.#watchOf(chainId);
+    const vote = mark === undefined || isFloor(mark) ? undefined : mark;
+    const quietMs = vote === undefined || vote.timeMs < this.#firstStartMs ? null : Math.max(0, wallMs - vote.timeMs);
+    // Here and not at the next look, so that the others get a mark and its age together.
+    watch.marks.see('', { mark: vote, quietMs }, nowMs);
+    watch.seeHold(pause !== undefined);
+    const progress = watch.progress(nowMs);
+    const silence = watch.silence(isReady, nowMs);
+    if (silence === undefined) return { progress, silence: null };
+    const text = `No new signature for ${ageInWords(silence.forMs)}. ${silence.seen}`;
+    return { progress, silence: { chainId, cause: silence.kind, sinceMs: Math.round(wallMs - silence.forMs), text } };
   }
 
-  /** @param status - with the chains of {@link chainsOf}, taken after the others have answered */
-  look(status: ConsoleStatus, answers: readonly Other[]): void {
-    this.#prepareLook(status, answers)(status.chains);
-  }
-
-  /** As {@link look}, but votes are signed in between. It does nothing while another such look goes on. */
-  async lookInTurns(status: ConsoleStatus, answers: readonly Other[]): Promise<void> {
+  /**
+   * Judges all chains, and lets votes be signed in between. It does nothing while another look goes on.
+   *
+   * @param own - taken after the others have answered
+   */
+  async look(own: StatusJson, answers: readonly Other[]): Promise<void> {
     if (this.#isLooking) return;
     this.#isLooking = true;
+    const nowMs = this.#deps.clock.nowMs();
     const settings = this.#settings;
+    const settingsById = new Map(settings.map((each) => [each.chainId, each]));
+    const heard = answers.flatMap(({ name, status }) =>
+      status === undefined ? [] : { name, status, byId: new Map(status.chains.map((each) => [each.chainId, each])) },
+    );
+    const lookAt = (chain: ChainJson): void => {
+      const { chainId } = chain;
+      const { silenceAfter, keyOf } = settingsById.get(chainId) ?? {};
+      const others = heard.map(({ name, status, byId }) => ({ name, status, chain: byId.get(chainId) }));
+      const watch = this.#watchOf(chainId);
+      watch.look({ own, chain, others, silenceAfterMs: silenceAfter, isNextId: keyOf !== undefined, nowMs });
+      this.#log(chainId, watch.silence(own.ready, nowMs));
+    };
     try {
-      const look = this.#prepareLook(status, answers);
       // After a reload, the status may have a chain that is gone.
-      await inTurns(status.chains, (chains) => settings === this.#settings && look(chains));
+      await inTurns(own.chains, (chains) => settings === this.#settings && chains.forEach(lookAt));
     } finally {
       this.#isLooking = false;
     }
   }
 
-  #prepareLook(status: ConsoleStatus, answers: readonly Other[]): (chains: readonly ConsoleChain[]) => void {
-    const nowMs = this.#deps.clock.nowMs();
-    const own = renderStatus(status);
-    const others = answers.flatMap(({ name, status: theirs }) =>
-      theirs === undefined ? [] : [{ name, status: theirs }],
-    );
-    const settings = new Map(this.#settings.map((each) => [each.chainId, each]));
-    const ownOf = byChain(own);
-    const othersOf = others.map((other) => ({ ...other, of: byChain(other.status) }));
-    return (chains) => {
-      for (const { chainId } of chains) {
-        const watch = this.#watchOf(chainId);
-        watch.look({
-          own: ownOf(chainId),
-          others: othersOf.map(({ name, of }) => ({ name, status: of(chainId) })),
-          silenceAfterMs: settings.get(chainId)?.silenceAfter,
-          isNextId: settings.get(chainId)?.keyOf !== undefined,
-          nowMs,
-        });
-        this.#log(chainId, watch.verdict(own.ready, nowMs));
-      }
-    };
-  }
-
-  #log(chainId: string, verdict: Verdict | undefined): void {
-    if (verdict?.cause === this.#logged.get(chainId)) return;
-    if (verdict === undefined) {
+  #log(chainId: string, silence: Silence | undefined): void {
+    if (silence?.kind === this.#logged.get(chainId)) return;
+    if (silence === undefined) {
       this.#logged.delete(chainId);
       this.#deps.logger.info({ chainId }, 'the silence is over');
     } else {
-      this.#logged.set(chainId, verdict.cause);
-      this.#deps.logger.error({ chainId, cause: verdict.cause, reason: verdict.why }, 'no votes are signed');
+      this.#logged.set(chainId, silence.kind);
+      this.#deps.logger.error({ chainId, cause: silence.kind, reason: silence.seen }, 'no votes are signed');
     }
   }
 
   #watchOf(chainId: string): SilenceFacts {
-    const watch = this.#chains.get(chainId) ?? new SilenceFacts(chainId, new RequestRecord(), this.#deps.clock.nowMs());
+    const watch = this.#chains.get(chainId) ?? new SilenceFacts(new RequestRecord(), this.#deps.clock.nowMs());
     this.#chains.set(chainId, watch);
     return watch;
   }
-}
-
-/** Gives a status with one chain, so that the look at each chain does not search all others. */
-function byChain(status: StatusJson): (chainId: string) => StatusJson {
-  const chains = new Map(status.chains.map((chain) => [chain.chainId, [chain]]));
-  return (chainId) => ({ ...status, chains: chains.get(chainId) ?? [] });
 }
 
 function settingOf(settings: Chains, chainId: string): number | undefined {

@@ -1,7 +1,7 @@
 /** Passes the events of a cosigner to the metrics, the history and the health checks. */
 
 import type { HistoryEvent, RequestEvent } from '@quorumsign/home/history';
-import { type Hrs, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import { type Hrs, parseSignBytes, SignStateError } from '@quorumsign/sign-state';
 import type { CosignerObserver, ObservedRequest } from '../cosigner/config.js';
 import type { Failure } from '../health/request-record.js';
 import type { RequestWatch } from '../health/request-watch.js';
@@ -105,7 +105,7 @@ function describe({ chainId, node, signBytes, latencyMs }: ObservedRequest): Omi
     const bytes = Buffer.from(signBytes).toString('base64');
     return { chain: chainId, height: height.toString(), round, step, node, ms: Math.round(latencyMs), bytes };
   } catch (error) {
-    if (error instanceof SignBytesError) return undefined;
+    if (error instanceof SignStateError) return undefined;
     throw error;
   }
 }

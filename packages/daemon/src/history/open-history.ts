@@ -10,7 +10,7 @@ import { type HistoryEvent, HistoryWriter } from '@quorumsign/home/history';
 import type { DurableLog } from '@quorumsign/home/store';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { DaemonContext } from '../context.js';
-import type { ConsoleRecent } from '../status/status.js';
+import type { StatusJson } from '../status/status-schema.js';
 import { growingLimits } from './history-limits.js';
 import { Recent } from './recent.js';
 
@@ -19,7 +19,7 @@ const CLOSE_MS_MAX = 500;
 
 export interface OpenHistory {
   add(event: HistoryEvent): void;
-  recent(): ConsoleRecent;
+  recent(): StatusJson['recent'];
   /** The history grows with the number of chains. It shrinks only at a start. */
   configure(config: Config): void;
   /** Returns, by chain id, the signed message in Redis if it is above the mark in the store. Rejects without an answer. */
@@ -71,8 +71,8 @@ export async function openHistory(
     recent: () => recent.get(),
     async signedAbove(store, shareSet) {
       if (!redis || !thread) return new Map();
-      const { marks, lives, heights } = foldRecords(store.recovered.records);
-      return redis.signedByRedis(thread, { shareSet, marks, lives, heights, now: context.now(), logger });
+      const { marks, resets, heights } = foldRecords(store.recovered.records);
+      return redis.signedByRedis(thread, { shareSet, marks, resets, heights, now: context.now(), logger });
     },
     redisProblem: () => problem ?? thread?.problem,
     async close() {

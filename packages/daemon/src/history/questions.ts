@@ -3,7 +3,6 @@
  * and answers are JSON. The other side may lie, so both are checked.
  */
 
-import { NewerFormatError } from '@quorumsign/base';
 import type { EpochedStatus } from '@quorumsign/core';
 import {
   findBefore,
@@ -15,8 +14,8 @@ import {
   type Span,
 } from '@quorumsign/home/history';
 import { z } from 'zod';
-import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
 import type { Cosigner, OthersAnswer } from '../cosigner/cosigner-interface.js';
+import { encodeMessage, readAnswer } from '../peer-questions/question-format.js';
 
 /**
  * The story includes the events shortly before the first request and shortly after the last one.
@@ -120,7 +119,7 @@ export async function askForHeight(
     const others = cosigner.askOthers(encodeMessage({ history: { chain, height, ...at, ...(before && { before }) } }));
     const found = await findOwn(own.directory, { chain, height }, span, before);
     const answers = await others;
-    const reports = [{ cosigner: own.name, ...found }, ...answers.map(readAnswer)];
+    const reports = [{ cosigner: own.name, ...found }, ...answers.map(reportOf)];
     const absent = answers.flatMap(({ name, answer }) => (answer === undefined ? name : []));
     const epoch = absent.length === 0 ? undefined : cosigner.epochStatus?.();
     return epoch === undefined ? reports : excuseFormerMembers(reports, absent, epoch, height);
@@ -194,13 +193,7 @@ export function spanOf(entries: readonly HistoryEntry[], height: string): Span |
   return { from: new Date(Math.min(...times) - BEFORE_MS), to: new Date(Math.max(...times) + AFTER_MS) };
 }
 
-function readAnswer({ name, answer, problem }: OthersAnswer): HeightReport {
-  if (answer === undefined) return { cosigner: name, entries: [], problem };
-  try {
-    const found = answerSchema.safeParse(decodeMessage(answer, name)).data;
-    return { cosigner: name, ...(found ?? { entries: [], problem: 'its answer is no history' }) };
-  } catch (error) {
-    if (!(error instanceof NewerFormatError)) throw error;
-    return { cosigner: name, entries: [], problem: error.message };
-  }
+function reportOf(answer: OthersAnswer): HeightReport {
+  const read = readAnswer(answerSchema, 'history', answer);
+  return { cosigner: answer.name, ...(typeof read === 'string' ? { entries: [], problem: read } : read) };
 }

@@ -11,7 +11,7 @@ const DAY_MS = 86_400_000;
 /** As for the other certificates of a home. */
 const WARN_DAYS = 30;
 
-/** @throws KeystoreError; Problem `FILE` for a client certificate that TLS cannot use */
+/** @throws Problem `key`, `FILE` for a client certificate that TLS cannot use */
 export async function readRedisSettings(home: string, cosigner: string, redis: RedisConfig): Promise<RedisSettings> {
   const { url: urls, sentinel, cluster, username } = redis;
   return {
@@ -63,7 +63,7 @@ async function readClientCertificate(home: string, { certificateFile, keyFile }:
   const key = await read(home, keyFile, 'put the key of the client certificate for Redis there, mode 600');
   if (certificate === undefined || key === undefined) return undefined;
   const fault = (file: string | undefined, problem: string, cause?: unknown) =>
-    new Problem({ code: 'FILE', path: resolve(home, file ?? ''), problem }, { cause });
+    new Problem('FILE', problem, { place: resolve(home, file ?? ''), cause });
   const parse = <Parsed>(file: string | undefined, what: string, parser: () => Parsed): Parsed => {
     try {
       return parser();

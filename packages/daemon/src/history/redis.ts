@@ -4,12 +4,11 @@
  */
 
 import { type Logger, messageOf, Problem, systemClock } from '@quorumsign/base';
-import { type KeyShareSet, type Lives, neverSignedBudget } from '@quorumsign/core';
-import { type Config, homePaths, type RedisConfig } from '@quorumsign/home';
-import { chainOfKeyId, compareHrs, type MarkRecord } from '@quorumsign/sign-state';
+import { type KeyShareSet, neverSignedBudget, type ResetsByChain } from '@quorumsign/core';
+import { type Config, createVerifier, homePaths, type RedisConfig } from '@quorumsign/home';
+import { chainOfKeyId, compareHrs, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import { RedisThread } from '../redis/redis-thread.js';
 import { readRedisSettings } from './redis-files.js';
-import { claimedBy, signedMark } from './signed-mark.js';
 
 export { readRedisSettings } from './redis-files.js';
 
@@ -18,10 +17,12 @@ const START_MS_MAX = 3000;
 /** `state reset` waits longer, because it must not go on without an answer. */
 const FORGET_MS_MAX = 5000;
 
+const verify = createVerifier();
+
 /**
  * Begins to connect, and to send the history.
  *
- * @throws KeystoreError, Problem `FILE` for a file that cannot be used
+ * @throws Problem `key`, `FILE` for a file that cannot be used
  */
 export async function startRedis(
   home: string,
@@ -44,7 +45,7 @@ export interface RememberedOptions {
   /** The marks in the store. */
   readonly marks: readonly MarkRecord[];
   /** Of the chains that were reset. */
-  readonly lives?: Lives | undefined;
+  readonly resets?: ResetsByChain | undefined;
   /** The height budgets in the store. */
   readonly heights?: ReadonlyMap<string, { readonly openUntilMs?: number | undefined }>;
   readonly now: Date;
@@ -62,25 +63,25 @@ export interface RememberedOptions {
  */
 export async function signedByRedis(
   thread: Pick<RedisThread, 'readSigned'>,
-  { shareSet, marks, lives, heights, now, logger }: RememberedOptions,
+  { shareSet, marks, resets, heights, now, logger }: RememberedOptions,
 ): Promise<Map<string, MarkRecord>> {
   const found = new Map<string, MarkRecord>();
   const chains = (shareSet?.chains ?? []).flatMap(({ chainId: keyId, group }) => {
     const chainId = chainOfKeyId(keyId);
     const stored = marks.find((mark) => mark.chainId === chainId);
-    const begunMs = lives?.get(chainId)?.resetMs || openedMs(heights?.get(chainId)?.openUntilMs);
+    const begunMs = resets?.get(chainId)?.resetMs || openedMs(heights?.get(chainId)?.openUntilMs);
     return stored === undefined && begunMs === undefined ? [] : [{ chainId, key: group.groupKey, stored, begunMs }];
   });
   if (chains.length === 0) return found;
   const wanted = chains.map(({ chainId, key }) => ({
     chain: chainId,
     key: Buffer.from(key).toString('base64'),
-    reset: lives?.get(chainId)?.life,
+    reset: resets?.get(chainId)?.resetNumber,
   }));
   for (const entry of await thread.readSigned(wanted, START_MS_MAX)) {
     // Around a rotation, a chain has two keys and one mark.
     const own = chains.filter(({ chainId }) => chainId === entry.chain);
-    const [[chain], [signed]] = [own, own.flatMap((each) => signedMark(claimedBy(entry), each, now) ?? [])];
+    const [[chain], [signed]] = [own, own.flatMap((each) => signedMark(entry, each, now) ?? [])];
     if (chain === undefined || signed === undefined) {
       logger.warn(
         { chainId: entry.chain },
@@ -129,8 +130,26 @@ export async function forgetInRedis(
   } catch (error) {
     const reason = thread.problem ?? messageOf(error);
     const problem = `Redis does not answer: ${reason}`;
-    throw new Problem({ code: 'REFUSED', problem }, { cause: error });
+    throw new Problem('REFUSED', problem, { cause: error });
   } finally {
     await thread.close(0);
   }
+}
+
+/**
+ * Others can write to Redis. They can hide a signature there, but not make one.
+ *
+ * @param key - the validator's public key, 32 bytes
+ * @returns undefined if this key has not signed it, or not as a vote or proposal of this chain
+ */
+function signedMark(
+  entry: { readonly bytes: string; readonly signature: string },
+  { chainId, key }: { readonly chainId: string; readonly key: Uint8Array },
+  now: Date,
+): MarkRecord | undefined {
+  const [signBytes, signature] = [Buffer.from(entry.bytes, 'base64'), Buffer.from(entry.signature, 'base64')];
+  const message = tryParseSignBytes(signBytes);
+  if (message?.chainId !== chainId || !verify(key, signBytes, signature)) return undefined;
+  const { height, round, step } = message;
+  return { chainId, height, round, step, signBytes: message, timeMs: now.getTime() };
 }

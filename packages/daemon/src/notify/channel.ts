@@ -6,9 +6,8 @@
  */
 
 import type { Receiver } from '@quorumsign/home';
-import { FORMATS } from './formats/formats.js';
+import { FORMATS, type Message } from './formats.js';
 import { type Due, Incidents, keyOf, type Moment, type Origin } from './incidents.js';
-import type { Message } from './message.js';
 import type { ReceiverReport } from './report.js';
 import { type Outcome, Sender, type SenderDeps } from './sender.js';
 

@@ -4,11 +4,10 @@
  */
 
 import { type IncomingHttpHeaders, request } from 'node:http';
+import { errnoOf, isProblem } from '@quorumsign/base';
 import type { DialDeps } from '@quorumsign/net/dial';
-import { basicAuthorization } from '@quorumsign/net/http';
-import { EndpointError } from '../chain-watch/problem.js';
 import { DialAgent } from '../chain-watch/rpc/dial-agent.js';
-import type { Call } from './message.js';
+import type { Call } from './formats.js';
 
 export const CALL_MS_MAX = 10_000;
 /** Only a refusal's body is of use, and that is short. */
@@ -23,10 +22,8 @@ export type Answer =
 export type Http = (call: Call, proxy: string | undefined, signal: AbortSignal) => Promise<Answer>;
 
 export function createHttp(deps: DialDeps): Http {
-  return async (call, proxyText, signal) => {
-    const url = new URL(call.url);
-    const proxy = proxyText === undefined ? undefined : new URL(proxyText);
-    const agent = new DialAgent({ url, proxy, caPem: undefined }, deps);
+  return async (call, proxy, signal) => {
+    const agent = new DialAgent({ url: call.url, proxy, caPem: undefined, headers: {} }, deps);
     let [cancelTimer, stop] = [(): void => {}, (): void => {}];
     try {
       return await new Promise<Answer>((resolve, reject) => {
@@ -35,15 +32,15 @@ export function createHttp(deps: DialDeps): Http {
         stop = () => resolve({ failure: 'the cosigner stops, or its setting has changed' });
         if (signal.aborted) return stop();
         signal.addEventListener('abort', stop);
-        exchange(agent, call, proxy, () => {
+        exchange(agent, call, () => {
           late.wasSent = true;
         }).then(resolve, reject);
       });
     } catch (error) {
-      if (error instanceof EndpointError) return { failure: error.message };
+      if (isProblem(error, 'RPC_FAILED')) return { failure: error.text };
       // Its message may quote the URL or the other side.
       return {
-        failure: `the connection fails (${error instanceof Error && 'code' in error ? error.code : 'no code'})`,
+        failure: `the connection fails (${errnoOf(error) ?? 'no code'})`,
       };
     } finally {
       cancelTimer();
@@ -53,18 +50,10 @@ export function createHttp(deps: DialDeps): Http {
   };
 }
 
-function exchange(agent: DialAgent, call: Call, proxy: URL | undefined, onSent: () => void): Promise<Answer> {
-  const url = new URL(call.url);
-  const isForwarded = proxy !== undefined && url.protocol === 'http:';
-  const path = (isForwarded ? url.origin : '') + url.pathname + url.search;
-  const headers = {
-    host: url.host,
-    'user-agent': 'quorumsign',
-    ...(call.body && { 'content-type': 'application/json' }),
-    ...(url.username + url.password !== '' && { authorization: basicAuthorization(url) }),
-  };
+function exchange(agent: DialAgent, call: Call, onSent: () => void): Promise<Answer> {
+  const headers = { ...agent.headers, ...(call.body && { 'content-type': 'application/json' }) };
   return new Promise((resolve, reject) => {
-    const sent = request({ agent, path, headers, method: call.body ? 'POST' : 'GET' }, (response) => {
+    const sent = request({ agent, path: agent.path, headers, method: call.body ? 'POST' : 'GET' }, (response) => {
       let body = '';
       const done = (): void => resolve({ status: response.statusCode ?? 0, headers: response.headers, body });
       response.setEncoding('utf8').on('error', done).on('end', done);

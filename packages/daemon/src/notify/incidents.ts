@@ -6,8 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { cut } from './formats/text.js';
-import type { Message } from './message.js';
+import { cut, type Message } from './formats.js';
 import { CAUSE_LENGTH_MAX, INCIDENTS_MAX, type Incident, type ReceiverReport } from './report.js';
 import { type Sighting, type Sightings, urgencyOf } from './sightings.js';
 

@@ -1,13 +1,12 @@
 /** Gives the notifier this cosigner's findings and tokens. No message waits for a file, because the disk may hang. */
 
 import type { Clock, Logger } from '@quorumsign/base';
-import { Problem } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import { type Config, readReceivers, receiverEntries } from '@quorumsign/home';
 import type { AddressBook } from '@quorumsign/net/dial';
 import type { Inside } from '../checks/running/facts.js';
-import type { Heard } from '../cluster/others.js';
-import type { Finding } from '../status/findings.js';
-import type { ConsoleStatus } from '../status/status.js';
+import type { Heard } from '../peer-questions/others.js';
+import type { Finding, StatusJson } from '../status/status-schema.js';
 import { createHttp } from './http.js';
 import { Notifier, type TestResult } from './notifier.js';
 import { type Report, reportSchema } from './report.js';
@@ -71,7 +70,7 @@ export class NotifyWatch {
     return all.flatMap(([cosigner, { problems }]) => problems.map((each) => ({ cosigner, ...each })));
   }
 
-  look({ findings = [], chains, peers, ready, epoch }: ConsoleStatus, answers: readonly Heard[]): void {
+  look({ findings = [], chains, peers, ready, epoch }: StatusJson, answers: readonly Heard[]): void {
     const nowMs = this.#deps.clock.nowMs();
     if (nowMs - this.#lookedMs < LOOK_MS_MIN) return;
     this.#lookedMs = nowMs;
@@ -105,7 +104,7 @@ export class NotifyWatch {
     const results = await this.#notifier.test();
     if (results.length > 0) return results;
     const problem = `${this.#cosigner} has no receiver. Set notify, and run quorumsign cluster apply or quorumsign config reload: docs/operation/alerts.md`;
-    throw new Problem({ code: 'REFUSED', problem });
+    throw refused(problem);
   }
 
   /** Each full disk and each kind of refused request needs its own repair. */

@@ -7,8 +7,8 @@
 import type { Clock, Logger } from '@quorumsign/base';
 import type { Receiver } from '@quorumsign/home';
 import { z } from 'zod';
+import type { Call } from './formats.js';
 import type { Answer, Http } from './http.js';
-import type { Call } from './message.js';
 
 /** The strictest limit is Telegram's: 20 messages a minute to a group. */
 const PACE_MS = 3000;

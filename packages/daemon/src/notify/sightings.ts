@@ -1,5 +1,6 @@
 /** Which of this cosigner's findings have lasted long enough for a message, and which are still there. Pure. */
 
+import type { Finding } from '../status/status-schema.js';
 import type { Incident } from './report.js';
 
 /** By then the cause of a symptom has shown, and a restart or an election is over. */
@@ -9,19 +10,9 @@ const FORGET_MS = 30_000;
 /** A process that was stalled has seen nothing meanwhile. */
 const STEP_MS_MAX = 10_000;
 
-/** As in a status. */
-export interface Notice {
-  readonly code: string;
-  readonly severity: string;
-  readonly chainId?: string | undefined;
-  readonly subject?: string | undefined;
-  /** Findings of one code are different incidents if this differs. A status does not have it. */
+export interface Notice extends Finding {
+  /** Findings of one code are different incidents if this differs. */
   readonly apart?: string | undefined;
-  readonly cause: string;
-  readonly detail?: string | undefined;
-  readonly next: string;
-  readonly hides: readonly string[];
-  readonly hiddenBy?: string | undefined;
 }
 
 export interface Sighting extends Pick<Incident, 'topic' | 'severity' | 'wakes'> {

@@ -1,14 +1,14 @@
 /** Reads the heights for a recovery from the chains, while no cosigner runs. */
 
 import { systemClock as clock, silentLogger } from '@quorumsign/base';
-import { witnessedHeights } from '@quorumsign/core';
+import { liveHeights } from '@quorumsign/core';
 import { type Config, openNames, readEndpoints } from '@quorumsign/home';
 import { parseSignBytes } from '@quorumsign/sign-state';
-import { awaitQuiet, type NoQuiet, type QuietDeps } from '../chain/await-quiet.js';
-import { testimonyOf } from '../chain/shown-blocks.js';
 import type { SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
 import { RpcWatch } from '../chain-watch/rpc-watch.js';
 import type { DaemonContext } from '../context.js';
+import { awaitQuiet, type NoQuiet, type QuietDeps } from '../readings/await-quiet.js';
+import { readingsOf } from '../readings/live-readings.js';
 
 /** A recovery must not wait long for a chain that has halted, because that one needs the validator. */
 const LIVE_MS_MAX = 15_000;
@@ -23,7 +23,7 @@ export interface ReadHeight {
 
 /**
  * @param wanted - those without `rpc` in the configuration are left out
- * @throws KeystoreError, Problem `FILE`
+ * @throws Problem `key`, `FILE`
  */
 export async function readChainHeights(
   { home, config }: { readonly home: string; readonly config: Config },
@@ -50,7 +50,7 @@ export async function readChainHeights(
       chains.map(async ({ chainId }) => {
         const lastSigned: QuietDeps['lastSigned'] = () => {
           // An old signature above the live endpoints is from before the chain began again.
-          const reach = witnessedHeights(testimonyOf(watch.view(chainId)))?.reach;
+          const reach = liveHeights(readingsOf(watch.view(chainId)))?.reach;
           return signed.get(chainId)?.find(({ height, timeMs }) => timeMs >= startMs || height <= (reach ?? height));
         };
         return {

@@ -66,7 +66,7 @@ interface Seat {
   problem?: string;
 }
 
-/** @throws PeerError `LISTEN` */
+/** @throws Problem `LISTEN` */
 export async function openMeeting(
   { cluster, listen, tls, peers, own, rank }: MeetingOptions,
   context: Pick<DaemonContext, 'environment' | 'now' | 'randomBytes'>,

@@ -3,7 +3,7 @@
 import { messageOf } from '@quorumsign/base';
 import { decodeKnowledge, encodeKnowledge, type RecoveryInput } from '@quorumsign/core';
 import { z } from 'zod';
-import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
+import { decodeMessage, encodeMessage } from '../peer-questions/question-format.js';
 
 const REASON_CHARS_MAX = 5000;
 /** A frame of a running cosigner never begins so. */
@@ -54,7 +54,7 @@ export type Proposal = Extract<MeetingMessage, { kind: 'propose' }>;
 /** The first question on a connection, and its answer. Frames go only to a peer that gives this answer. */
 export const GREETING: Uint8Array = encodeMessage({ recovers: true });
 
-/** @throws NewerFormatError */
+/** @throws Problem `NEWER_RELEASE` */
 export function isGreeting(bytes: Uint8Array, sender: string): boolean {
   return z.object({ recovers: z.literal(true) }).safeParse(decodeMessage(bytes, sender)).success;
 }
@@ -68,7 +68,7 @@ export function encodeFrame(message: MeetingMessage): Uint8Array {
 
 /**
  * @returns undefined if it is malformed
- * @throws NewerFormatError
+ * @throws Problem `NEWER_RELEASE`
  */
 export function decodeFrame(frame: Uint8Array, sender: string): MeetingMessage | typeof OF_COSIGNER | undefined {
   if (!PREFIX.equals(frame.subarray(0, PREFIX.length))) return OF_COSIGNER;
@@ -100,7 +100,7 @@ export function proposalOf(
   };
 }
 
-/** @throws KnowledgeError, NewerFormatError */
+/** @throws Problem `KNOWLEDGE_MALFORMED`, `NEWER_RELEASE` */
 export function inputOf({ homes, answers, nonce }: Proposal): RecoveryInput {
   return {
     nonce,

@@ -3,9 +3,9 @@
 import { chainEvidence, type DatedHeight, type HomeKnowledge, type ResetEvidence } from '@quorumsign/core';
 import { type HomeContext, openNames, type RecoveringHome, readEndpoints } from '@quorumsign/home';
 import { chainOfKeyId, parseSignBytes } from '@quorumsign/sign-state';
-import { testimonyOf } from '../chain/shown-blocks.js';
 import type { SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
 import { lookOnce } from '../chain-watch/look-once.js';
+import { readingsOf } from '../readings/live-readings.js';
 
 /** The cosigner is stopped meanwhile, so an endpoint that hangs must not cost more. */
 export const LOOK_MS_MAX: number = 4000;
@@ -28,7 +28,7 @@ export async function lookAtChains(
   return new Map(
     views.map((view) => {
       const votes = precommits.filter(({ chainId }) => chainId === view.chainId).map(datedVote);
-      return [view.chainId, { ...chainEvidence(testimonyOf(view)), votes }];
+      return [view.chainId, { ...chainEvidence(readingsOf(view)), votes }];
     }),
   );
 }

@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock as clock, silentLogger } from '@quorumsign/base';
 import { chainEvidence, type DatedHeight, type ResetEvidence, type ResetVerdict } from '@quorumsign/core';
 import { openNames } from '@quorumsign/home';
-import { testimonyOf } from '../chain/shown-blocks.js';
 import type { ChainWatch, SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
 import { RpcWatch } from '../chain-watch/rpc-watch.js';
 import type { DaemonContext } from '../context.js';
+import { readingsOf } from '../readings/live-readings.js';
 import { datedVote, LOOK_MS_MAX } from './shown-chains.js';
 
 /** A chain counts as halted after this many block times, within the bounds below. */
@@ -40,7 +40,7 @@ export async function watchReset(
     watch.set([chain]);
     await watch.firstLook(LOOK_MS_MAX);
     const view = watch.view(chainId);
-    const farAbove = chainEvidence(testimonyOf(view))?.farAbove;
+    const farAbove = chainEvidence(readingsOf(view))?.farAbove;
     // One that is far behind is stale too, and still advances.
     const usable = (view?.endpoints ?? []).filter(({ state }) => state === 'live' || state === 'stale');
     const verdicts = await Promise.all(

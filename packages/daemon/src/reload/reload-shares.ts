@@ -1,6 +1,6 @@
 /** The key shares of a reload: it opens those that are new, and forgets those that are gone for good. */
 
-import { Problem } from '@quorumsign/base';
+import { Problem, refused } from '@quorumsign/base';
 import type { SharedChain } from '@quorumsign/core';
 import type { Frost } from '@quorumsign/frost';
 import {
@@ -112,7 +112,6 @@ export class ReloadShares {
    */
   async forgetDeleted(listed: readonly string[]): Promise<string[]> {
     const { cosigner } = this.#options;
-    if (cosigner.forgetChain === undefined) return [];
     const { epoch, sharedChainIds = [] } = cosigner.epochStatus();
     const unlisted = [...new Set(sharedChainIds.map(chainOfKeyId))].filter((chainId) => !listed.includes(chainId));
     if (unlisted.length === 0) return [];
@@ -122,7 +121,7 @@ export class ReloadShares {
     return unlisted
       .filter((chainId) => !onDisk.includes(chainId))
       .map((chainId) =>
-        cosigner.forgetChain?.(chainId)
+        cosigner.forgetChain(chainId)
           ? `the key share of ${chainId} is forgotten, because its files are gone`
           : `the key share of ${chainId} is kept, because a change of the members or shares is not over. Remove its files again after it. If every cosigner has withdrawn from it, restart this one instead`,
       );
@@ -135,7 +134,6 @@ export class ReloadShares {
   /** Next keys whose shares an operator has put into the home. */
   async #findNextKeys({ chains }: Config): Promise<Named> {
     const { cosigner } = this.#options;
-    if (cosigner.rotations === undefined) return [];
     const { epoch, sharedChainIds } = cosigner.epochStatus();
     if (epoch.number === 0 || sharedChainIds === undefined) return [];
     const wanted = chains.map(({ chainId }) => nextKeyId(chainId)).filter((id) => !sharedChainIds.includes(id));
@@ -151,8 +149,7 @@ export class ReloadShares {
     const found = await findFurtherChains(this.#folder(), config, bad);
     this.#isWaiting = found.length > 0 && change?.isSettled === false && change.epoch > epoch.number;
     if (!this.#isWaiting) return found;
-    for (const { chainId } of found)
-      bad.add(chainId, new Problem({ code: 'REFUSED', problem: waitingText([chainId]) }));
+    for (const { chainId } of found) bad.add(chainId, refused(waitingText([chainId])));
     return [];
   }
 
@@ -208,7 +205,7 @@ export class ReloadShares {
     const passphrase = await findPassphrase({ ...this.#context, promptSecret: undefined }, sources);
     if (passphrase === undefined) {
       const problem = 'a new share is encrypted: start this cosigner with --passphrase-file FILE or a credential';
-      const error = new Problem({ code: 'USAGE', problem });
+      const error = new Problem('USAGE', problem);
       if (waiting.length === 0) throw error;
       for (const chainId of waiting) bad.add(chainId, error);
       return undefined;

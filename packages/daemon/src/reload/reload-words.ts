@@ -5,18 +5,7 @@ import type { BadChain, Config } from '@quorumsign/home';
 import type { TlsIdentity } from '@quorumsign/net/pki';
 import { verdictOf } from '../chain-problems.js';
 import type { CosignerConfig } from '../cosigner/config.js';
-import type { KeptChains } from './kept-chains.js';
-
-/** Some entries of `chains` are bad. The rest of the file was applied. */
-export class PartlyReloadedError extends Problem {
-  /** What was applied, in words. */
-  readonly changes: readonly string[];
-
-  constructor(problem: string, changes: readonly string[]) {
-    super({ code: 'REFUSED', problem });
-    this.changes = changes;
-  }
-}
+import type { KeptChains } from './take-over.js';
 
 /** The command fails, because a script must not go on as if a new floor or node counted. */
 export function badEntriesError(
@@ -32,8 +21,7 @@ export function badEntriesError(
     ),
     changes.length === 0 ? 'nothing was changed' : 'The rest was applied',
   ].join('\n');
-  if (changes.length > 0) return new PartlyReloadedError(problem, changes);
-  return new Problem({ code: 'REFUSED', problem });
+  return new Problem('REFUSED', problem, { changes });
 }
 
 export function backupChanges(shares: number, { keys }: Config): string[] {

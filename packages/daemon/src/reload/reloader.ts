@@ -1,5 +1,6 @@
 /** Applies the current quorumsign.yaml to the running cosigner, after SIGHUP or `config reload`. */
 
+import { refused } from '@quorumsign/base';
 import {
   type BadChains,
   type Config,
@@ -8,18 +9,18 @@ import {
   findMountedShares,
   hasMountedShares,
   loadUsableConfig,
+  oneAtATime,
   sharesOnlyMounted,
   type UndoIfLocked,
 } from '@quorumsign/home';
 import type { DaemonContext } from '../context.js';
-import { assertReloadable } from './fixed-settings.js';
 import { badEntriesError } from './reload-words.js';
 import { RunningConfig, type RunningConfigOptions } from './running-config.js';
 
 export interface Reloader {
   /**
    * @returns what changed, in words.
-   * @throws PartlyReloadedError if entries of `chains` are bad; after any other error nothing was changed
+   * @throws Problem if entries of `chains` are bad; after any other error nothing was changed
    */
   reload(): Promise<readonly string[]>;
   /**
@@ -39,15 +40,10 @@ export interface ReloaderOptions extends RunningConfigOptions {
 export function createReloader(options: ReloaderOptions, context: DaemonContext): Reloader {
   const { home, from } = options;
   const running = new RunningConfig(options, context);
-  let lastTurn: Promise<unknown> = Promise.resolve();
   let lastShares: readonly string[] = [];
   let lastAdvice: string | undefined;
   // One reload after the other. Two at once would start the same node twice.
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const next = lastTurn.then(work);
-    lastTurn = next.catch(() => undefined);
-    return next;
-  };
+  const inTurn = oneAtATime();
   return {
     loaded: () => ({ config: running.text, certificate: running.certificate }),
     reload: () => inTurn(() => reload(running, options)),
@@ -102,4 +98,24 @@ async function mountedSharesAdvice(mounted: string, { home, started }: ReloaderO
   return only === ''
     ? `the key shares in ${mounted} are not needed any more, and enough of such shares are the key: back them up, and delete the Secret ${name}-shares`
     : `keep the Secret ${name}-shares: it has key shares of ${only}, and this home does not. Add the chain to the configuration. If the epoch has changed since those shares were made, use quorumsign keys rescue --from`;
+}
+
+/**
+ * Settings of this process, which need a restart. For all other settings, the cosigner itself says
+ * what needs a restart.
+ */
+export const FIXED = ['http', 'audit', 'log'] as const;
+
+/** @throws Problem `REFUSED` */
+export function assertReloadable(config: Config, started: Config): void {
+  const fixed = FIXED.filter((key) => JSON.stringify(config[key]) !== JSON.stringify(started[key]));
+  if (fixed.length > 0) {
+    const changed = fixed.map((key) => `${key} changed`).join('; ');
+    throw refused(`${changed}: restart this cosigner to apply it; nothing was changed`);
+  }
+  const members = (of: Config) => JSON.stringify([of.threshold, of.cosigners.map(({ name, id }) => [name, id])]);
+  if (members(config) !== members(started))
+    throw refused(
+      'cosigners or threshold changed: that is a change of epoch, see quorumsign members change; nothing was changed',
+    );
 }

@@ -4,15 +4,15 @@ import type { Logger } from '@quorumsign/base';
 import type { SharedChain } from '@quorumsign/core';
 import { type BadChains, type Config, checkChainFiles, openFilesWarnings } from '@quorumsign/home';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
-import type { LookAhead } from '../chain/testimony.js';
 import type { ChainProblems } from '../chain-problems.js';
 import type { DaemonContext } from '../context.js';
 import type { CosignerConfig } from '../cosigner/config.js';
 import { loadHome } from '../load-home.js';
+import type { LookAhead } from '../readings/evidence.js';
 import { noKeyYet } from '../status/cluster-view.js';
-import type { KeptChains } from './kept-chains.js';
 import { ReloadShares, type ReloadSharesOptions } from './reload-shares.js';
 import { backupChanges, tlsChanges } from './reload-words.js';
+import type { KeptChains } from './take-over.js';
 import { takeOver } from './take-over.js';
 
 export interface RunningConfigOptions extends ReloadSharesOptions {

@@ -1,9 +1,8 @@
 /** The reloads that no command waits for: after SIGHUP, and when mounted files change. Refusals go to the log. */
 
 import type { Logger } from '@quorumsign/base';
-import { messageOf } from '@quorumsign/base';
+import { isProblem, messageOf } from '@quorumsign/base';
 import type { DaemonContext } from '../context.js';
-import { PartlyReloadedError } from './reload-words.js';
 import type { Reloader } from './reloader.js';
 
 /** How often mounted files are looked at. Kubernetes itself takes up to a minute to bring new ones. */
@@ -60,6 +59,8 @@ export function reloadOnMountedChange(
 function logRefusal(logger: Logger, error: unknown): void {
   logger.error(
     { reason: messageOf(error) },
-    error instanceof PartlyReloadedError ? 'reload refused for some chains' : 'reload refused; nothing was changed',
+    isProblem(error, 'REFUSED') && error.facts.changes?.length
+      ? 'reload refused for some chains'
+      : 'reload refused; nothing was changed',
   );
 }

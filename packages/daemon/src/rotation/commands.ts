@@ -1,16 +1,15 @@
 /** What the admin socket answers to `keys next`, `keys switch` and `keys remove`. */
 
-import { type Logger, messageOf, refused, systemClock } from '@quorumsign/base';
-import { type HomeShares, loadUsableConfig, shellWord } from '@quorumsign/home';
+import { type Logger, messageOf, refused, shellWord, systemClock } from '@quorumsign/base';
+import { type HomeShares, loadUsableConfig } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/home/keystore';
 import { z } from 'zod';
 import type { ChainWatch } from '../chain-watch/chain-watch.js';
 import type { DaemonContext } from '../context.js';
 import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import type { Rotation, Rotations } from '../cosigner/rotations.js';
-import { askForSets } from './ask-for-sets.js';
+import { askEachEndpoint, askForSets } from './ask-endpoints.js';
 import { checkRemoval } from './check-removal.js';
-import { askEachEndpoint } from './each-endpoint.js';
 import type { SwitchHeights } from './switch-heights.js';
 import { judgeTrials, tryEndpoint } from './try-endpoints.js';
 
@@ -132,7 +131,7 @@ async function remove(asked: z.output<typeof removeSchema>, deps: RotationComman
 
 function rotationsOf(chainId: string, { cosigner }: RotationCommandsDeps): Rotations {
   const known = cosigner.status().chains.map((each) => each.chainId);
-  if (cosigner.rotations !== undefined && known.includes(chainId)) return cosigner.rotations;
+  if (known.includes(chainId)) return cosigner.rotations;
   throw refused(`${chainId} is no chain of this cosigner, which has ${known.join(', ')}`);
 }
 

@@ -4,15 +4,16 @@
  * without a next key sends nothing.
  */
 
-import { type Logger, NewerFormatError } from '@quorumsign/base';
+import type { Logger } from '@quorumsign/base';
+import { isProblem } from '@quorumsign/base';
 import { type SwitchRecord, switchHeightOf, switchRecordsSchema } from '@quorumsign/home';
 import type { HistoryEvent } from '@quorumsign/home/history';
 import { addressOf } from '@quorumsign/home/keystore';
 import { z } from 'zod';
-import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
 import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import type { Rotation } from '../cosigner/rotations.js';
-import type { ConsoleWarning } from '../status/status.js';
+import { decodeMessage, encodeMessage } from '../peer-questions/question-format.js';
+import type { WarningJson } from '../status/status-schema.js';
 import { foundAt, givenAt, merged, newRecord } from './switch-words.js';
 
 export const SWITCH_TICK_MS = 1000;
@@ -63,7 +64,7 @@ export class SwitchHeights {
   }
 
   rotationOf(chainId: string): Rotation | undefined {
-    return this.#deps.cosigner.rotations?.of(chainId);
+    return this.#deps.cosigner.rotations.of(chainId);
   }
 
   /** Undefined if the chain has no next key. */
@@ -86,7 +87,7 @@ export class SwitchHeights {
    * An operator gives a height, or takes it back.
    *
    * @returns the cosigners that have not confirmed it
-   * @throws KeystoreError if it cannot be stored
+   * @throws Problem `key` if it cannot be stored
    */
   async give(chainId: string, height: bigint | undefined): Promise<string[]> {
     // This word must be later than all that the others have heard.
@@ -149,7 +150,7 @@ export class SwitchHeights {
     return peers;
   }
 
-  get warnings(): ConsoleWarning[] {
+  get warnings(): WarningJson[] {
     return this.#all().flatMap((record) => {
       const { chainId } = record;
       const lacks = ({ told }: PeerKeys) =>
@@ -183,7 +184,6 @@ export class SwitchHeights {
   }
 
   #all(): SwitchRecord[] {
-    if (this.#deps.cosigner.rotations === undefined) return [];
     return this.#deps.chainIds().flatMap((chainId) => this.recordOf(chainId) ?? []);
   }
 
@@ -209,7 +209,7 @@ export class SwitchHeights {
   }
 
   #apply(record: SwitchRecord): void {
-    this.#deps.cosigner.rotations?.setHeight(record.chainId, switchHeightOf(record), Buffer.from(record.key, 'base64'));
+    this.#deps.cosigner.rotations.setHeight(record.chainId, switchHeightOf(record), Buffer.from(record.key, 'base64'));
   }
 
   /** @returns whether that is news */
@@ -261,7 +261,7 @@ function decode(bytes: Uint8Array): unknown {
   try {
     return decodeMessage(bytes, 'another cosigner');
   } catch (error) {
-    if (error instanceof NewerFormatError) return undefined;
+    if (isProblem(error, 'NEWER_RELEASE')) return undefined;
     throw error;
   }
 }

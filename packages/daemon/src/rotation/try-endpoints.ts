@@ -2,7 +2,7 @@
 
 import type { Clock } from '@quorumsign/base';
 import type { ChainView } from '../chain-watch/chain-watch.js';
-import type { OneEndpoint, Unanswered } from './each-endpoint.js';
+import type { OneEndpoint, Unanswered } from './ask-endpoints.js';
 import { readUpdates, readValidators } from './read-validators.js';
 import { waitMsMax } from './switch-finder.js';
 

@@ -5,14 +5,14 @@
 
 import { systemClock } from '@quorumsign/base';
 import { refreshWaitsFor } from '../backup/refresh-waits.js';
-import { readBlock } from '../chain/block-question.js';
-import type { OpenWatch } from '../chain/open-watch.js';
-import type { Evidence } from '../chain/testimony.js';
-import { answerOther } from '../cluster/others.js';
-import type { Reports } from '../cluster/reports.js';
+import type { OpenWatch } from '../chain-watch/open-watch.js';
 import type { Cosigner, CosignerDeps } from '../cosigner/cosigner-interface.js';
+import { readBlock } from '../explain/block-question.js';
 import type { NotifyWatch } from '../notify/notify-watch.js';
+import { answerOther } from '../peer-questions/others.js';
+import type { Evidence } from '../readings/evidence.js';
 import type { OpenRotation } from '../rotation/open-rotation.js';
+import type { Reports } from '../status/reports.js';
 
 interface Answering {
   readonly cosigner: Cosigner;

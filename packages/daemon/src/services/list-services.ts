@@ -6,8 +6,8 @@ import { homePaths } from '@quorumsign/home';
 import type { RunningServer } from '@quorumsign/net/http';
 import { createAdminServer } from '../admin/admin-server.js';
 import { adminRoutes } from '../admin/routes.js';
-import { VALIDATOR_LOOK_MS } from '../chain/validator-watch.js';
 import { SILENCE_LOOK_MS } from '../health/silence-watch.js';
+import { VALIDATOR_LOOK_MS } from '../health/validator-watch.js';
 import { type Hangups, reloadOnHangup, reloadOnMountedChange } from '../reload/triggers.js';
 import { noKeyYet } from '../status/cluster-view.js';
 import { createHttpServer } from '../status/http-server.js';
@@ -67,12 +67,13 @@ async function serveAdmin(parts: Parts): Promise<Service['stop']> {
     reloader,
     status,
     others,
-    more: { ...parts.rotation.commands, '/daemon/test/notify': async () => ({ receivers: await parts.notify.test() }) },
+    rotation: parts.rotation.commands,
+    testReceivers: () => parts.notify.test(),
     watch,
     clock: systemClock,
     now,
   });
-  const server = await createAdminServer({ socketPath, ...routes });
+  const server = await createAdminServer({ socketPath, status, routes });
   return async () => {
     await server.stop();
     await rm(socketPath, { force: true });
@@ -83,7 +84,7 @@ async function serveAdmin(parts: Parts): Promise<Service['stop']> {
 function recallLate({ context, config, recall, cosigner }: Parts): Service['stop'] {
   if (config.audit.redis === null) return () => {};
   const ask = async (): Promise<void> => {
-    if (await recall.askAgain()) cosigner.recall?.();
+    if (await recall.askAgain()) cosigner.recall();
   };
   return context.every(RECALL_MS, () => void ask());
 }
@@ -102,7 +103,7 @@ function logStart(
   logger.info({ version: options.version, http, peer: config.peer.listen }, 'started');
   for (const chainId of opened.shares.keyless) if (!bad.has(chainId)) logger.warn({ chainId }, noKeyYet(chainId));
   const cancel = context.every(READY_POLL_MS, () => {
-    if (!(cosigner.isReady?.() ?? cosigner.status().ready)) return;
+    if (!cosigner.isReady()) return;
     cancel();
     logger.info({ leader: cosigner.status().leader }, 'ready');
   });

@@ -15,18 +15,16 @@ import {
 } from '@quorumsign/home';
 import type { AddressBook } from '@quorumsign/net/dial';
 import { BackupWatch } from '../backup/backup-watch.js';
-import { BlockTally } from '../chain/block-tally.js';
-import { type OpenWatch, openChainWatch, readAddedChains } from '../chain/open-watch.js';
-import { Evidence } from '../chain/testimony.js';
-import { ValidatorWatch } from '../chain/validator-watch.js';
 import { ChainProblems } from '../chain-problems.js';
 import type { ChainWatchEvents } from '../chain-watch/chain-watch.js';
-import { createReports, type Reporting, type Reports } from '../cluster/reports.js';
+import { OpenWatch, readAddedChains } from '../chain-watch/open-watch.js';
 import type { DaemonContext } from '../context.js';
 import type { Cosigner } from '../cosigner/cosigner-interface.js';
+import { BlockTally } from '../health/block-tally.js';
 import { HealthWatch } from '../health/health-watch.js';
 import { RequestWatch } from '../health/request-watch.js';
 import { SilenceWatch } from '../health/silence-watch.js';
+import { ValidatorWatch } from '../health/validator-watch.js';
 import { createObserver } from '../history/observer.js';
 import { openHistory } from '../history/open-history.js';
 import { Recall } from '../history/recall.js';
@@ -34,9 +32,11 @@ import { NotifyWatch } from '../notify/notify-watch.js';
 import type { openHome } from '../open-home.js';
 import type { DaemonOptions } from '../options.js';
 import { openRaftTrace } from '../raft-trace.js';
+import { Evidence } from '../readings/evidence.js';
 import { createReloader, type Reloader } from '../reload/reloader.js';
 import { openRotation } from '../rotation/open-rotation.js';
 import { createMetrics, type Metrics } from '../status/metrics.js';
+import { createReports, type Reporting, type Reports } from '../status/reports.js';
 import { CosignerHooks } from './cosigner-hooks.js';
 import type { Lifecycle } from './lifecycle.js';
 import type { ServiceName } from './order.js';
@@ -81,8 +81,8 @@ export async function openParts(startup: Startup): Promise<Parts> {
   const cosigner = await openCosigner(base, hooks);
 
   const listeners: Partial<ChainWatchEvents>[] = [];
-  const watch = await openChainWatch({ home, config, cosigner, listeners, addressBook, logger }, context);
-  const evidence = new Evidence(cosigner.sight, watch);
+  const watch = await OpenWatch.open(config, { home, cosigner, listeners, addressBook, logger, context });
+  const evidence = new Evidence(cosigner.readings, watch);
   const tally = new BlockTally(watch);
   listeners.push(evidence, tally, base.requests);
   const validators = new ValidatorWatch(watch, systemClock, logger);
@@ -201,8 +201,9 @@ function reloaderOf(parts: Omit<Parts, 'reloader' | 'reports'>, applied: (config
       frost,
       logger,
       problems,
-      prepareWatch: watch.prepare,
-      lookAhead: async (next, added) => evidence.lookAhead(await readAddedChains(home, next, added), watch.watchAhead),
+      prepareWatch: (next) => watch.prepare(next),
+      lookAhead: async (next, added) =>
+        evidence.lookAhead(await readAddedChains(home, next, added), (chains) => watch.watchAhead(chains)),
       recall: async (chains) => {
         if (chains.length > 0) await recall.ask(chains);
       },

@@ -1,14 +1,13 @@
 /** Which cosigners lack a chain's entry in their quorumsign.yaml, or cannot use it. Pure. */
 
-import type { Line } from './line.js';
-import { groupBy } from './names.js';
-import type { ConsoleBadChain } from './status.js';
+import type { BadChainJson } from './status-schema.js';
+import { groupBy, type Line } from './words.js';
 
 interface Entries {
   readonly cosigner: string;
   readonly ready: boolean;
   readonly chains: readonly { readonly chainId: string }[];
-  readonly badChains?: readonly ConsoleBadChain[] | undefined;
+  readonly badChains?: readonly BadChainJson[] | undefined;
 }
 
 /** By chain id. */
@@ -27,7 +26,7 @@ export function badEntryLines(reports: readonly Entries[]): Map<string, Line> {
   return new Map(lines);
 }
 
-type BadEntry = ConsoleBadChain & Pick<Entries, 'cosigner'>;
+type BadEntry = BadChainJson & Pick<Entries, 'cosigner'>;
 
 function badEntriesOf(reports: readonly Entries[]): BadEntry[] {
   const bad = reports.flatMap(({ cosigner, badChains = [] }) => badChains.map((each) => ({ ...each, cosigner })));
@@ -42,7 +41,7 @@ export function missingEntries(reports: readonly Entries[]): BadEntry[] {
   );
 }
 
-function missingAt({ ready, chains, badChains = [] }: Entries, chainIds: readonly string[]): ConsoleBadChain[] {
+function missingAt({ ready, chains, badChains = [] }: Entries, chainIds: readonly string[]): BadChainJson[] {
   // It may still be waiting for its keys.
   if (!ready) return [];
   const listed = new Set([...chains, ...badChains].map(({ chainId }) => chainId));

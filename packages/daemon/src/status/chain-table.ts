@@ -4,14 +4,11 @@
  */
 
 import type { ChainView, ClusterView } from './cluster-view.js';
-import type { Finding } from './findings.js';
-import { judge } from './headline.js';
-import type { Line } from './line.js';
-import { groupBy, someOf } from './names.js';
+import { judge } from './findings.js';
 import type { StripBlock } from './on-chain.js';
+import { type Finding, FLOOR_ROUND } from './status-schema.js';
+import { groupBy, type Line, someOf } from './words.js';
 
-/** A floor covers a whole height, so it has the highest round. */
-export const FLOOR_ROUND: number = 2 ** 31 - 1;
 /** A row shows so many of the newest blocks. */
 const ROW_BLOCKS = 20;
 /** What differs between two chains that have the same trouble: addresses, keys, lists of heights, and numbers. */
@@ -121,7 +118,7 @@ export function viewChain(view: ClusterView, chainId: string): ClusterView | und
     signatures: view.signatures.filter((each) => each.chainId === chainId),
   };
   const findings = view.judged.findings.filter((each) => (each.chainId ?? chainId) === chainId);
-  return { ...one, ...judge(view.verdict.name, { ...view.judged, findings }, one) };
+  return { ...one, ...judge(view.headline.name, { ...view.judged, findings }, one) };
 }
 
 function rowOf(

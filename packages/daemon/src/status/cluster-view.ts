@@ -4,16 +4,13 @@
 
 import { shellWord } from '@quorumsign/base';
 import { badEntryLines } from './bad-entries.js';
-import { type Finding, hiderAmong } from './findings.js';
-import { type Judged, judge } from './headline.js';
-import type { Line } from './line.js';
-import { groupBy } from './names.js';
-import { isServed, nodeLine, type SeenNode } from './node-view.js';
+import { type BlocksView, viewBlocks } from './blocks-view.js';
+import { hiderAmong, type Judged, judge } from './findings.js';
+import { isServed, nodeLine, nodesByAddress } from './node-view.js';
 import { RPC_WARNING } from './on-chain.js';
-import type { Reported, Seen } from './reported.js';
-import { type SightView, viewSight } from './sight-view.js';
-import type { ConsoleRecent, StatusJson } from './status.js';
+import type { ChainJson, Finding, Seen, StatusJson } from './status-schema.js';
 import { bestValidator, factLines } from './validator-view.js';
+import { groupBy, type Line } from './words.js';
 
 const SIGNATURES_MAX = 60;
 /** All cosigners have these kinds of warnings together. Each is shown once. */
@@ -22,7 +19,7 @@ const SHARED_WARNINGS = [RPC_WARNING, 'reset', 'leader', 'peer', 'height', 'bloc
 /** Another cosigner's status, or the reason why it gave none. */
 export interface Answered {
   readonly name: string;
-  readonly status?: Reported | undefined;
+  readonly status?: StatusJson | undefined;
   /** Why there is no status. */
   readonly problem?: string | undefined;
 }
@@ -33,7 +30,7 @@ interface Signed {
   readonly step: string;
 }
 
-export interface ChainView extends SightView {
+export interface ChainView extends BlocksView {
   readonly chainId: string;
   readonly address: string | null;
   /** Without an address: what there is to do. */
@@ -64,7 +61,7 @@ export interface WarningLine extends Line {
 
 export interface ClusterView {
   /** Whether the cluster signs, in a sentence. */
-  readonly verdict: Line;
+  readonly headline: Line;
   readonly judged: Judged;
   readonly cosigners: readonly Line[];
   readonly chains: readonly ChainView[];
@@ -75,9 +72,15 @@ export interface ClusterView {
   /** Which cosigners lack a backup, where that is no warning. Undefined: none does. */
   readonly backupAdvice?: string | undefined;
   /** Of all cosigners, oldest first. */
-  readonly signatures: ConsoleRecent['signatures'];
+  readonly signatures: StatusJson['recent']['signatures'];
   /** As this cosigner saw them. */
-  readonly leaders: ConsoleRecent['leaders'];
+  readonly leaders: StatusJson['recent']['leaders'];
+}
+
+/** What each of these cosigners says of each chain, in their order. */
+export function seenByChain(reports: readonly StatusJson[]): ReadonlyMap<string, readonly Seen[]> {
+  const told = reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ cosigner, ...chain })));
+  return groupBy(told, ({ chainId }) => chainId);
 }
 
 /** For a chain whose cosigners have not made its key yet. */
@@ -86,36 +89,33 @@ export function noKeyYet(chainId: string): string {
 }
 
 export function viewCluster(own: StatusJson, others: readonly Answered[]): ClusterView {
-  const reports: readonly Reported[] = [own, ...others.flatMap(({ status }) => status ?? [])];
+  const reports: readonly StatusJson[] = [own, ...others.flatMap(({ status }) => status ?? [])];
   const cosigners = [cosignerLine(own, undefined), ...others.map((other) => otherLine(other, own))];
-  const seen = groupBy(
-    reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ ...chain, cosigner }))),
-    ({ chainId }) => chainId,
-  );
+  const seen = seenByChain(reports);
   const seenOf = (chainId: string): readonly Seen[] => seen.get(chainId) ?? [];
-  const sights = new Map(own.chains.map(({ chainId }) => [chainId, viewSight(seenOf(chainId))]));
+  const served = new Set(own.chains.map(({ chainId }) => chainId));
   const badEntries = badEntryLines(reports);
-  const unserved = [...badEntries.keys()].filter((chainId) => !sights.has(chainId));
+  const unserved = [...badEntries.keys()].filter((chainId) => !served.has(chainId));
   const { cluster, threshold, findings = [tooOld(own)] } = own;
   const hiderOf = hiderAmong(findings);
   const view = {
     cosigners,
     chains: [
       ...own.chains.map((chain) => ({
-        ...chainView(chain, seenOf(chain.chainId), sights.get(chain.chainId) ?? {}),
+        ...chainView(chain, seenOf(chain.chainId)),
         rotation: rotationLine(chain, seenOf(chain.chainId)),
         // In no epoch yet, it gets its keys from the others.
         keyWords: own.epoch === 0 ? 'no key yet' : noKeyYet(chain.chainId),
       })),
       // The other cosigners may serve these.
       ...unserved.map((chainId) => ({
-        ...chainView(seenOf(chainId)[0] ?? { chainId, address: null }, seenOf(chainId), viewSight(seenOf(chainId))),
+        ...chainView(seenOf(chainId)[0] ?? { chainId, address: null }, seenOf(chainId)),
         keyWords: 'not served',
       })),
     ].map((chain) => ({
       ...chain,
       badEntry: badEntries.get(chain.chainId),
-      // The text of a silence guesses at what the chain's own finding knows.
+      // The chain's own finding says the same, and more.
       silence: hiderOf({ code: 'no-votes', chainId: chain.chainId })?.chainId === undefined ? chain.silence : undefined,
     })),
     signedNote: signedNote(own, others),
@@ -149,7 +149,7 @@ function signedNote({ threshold }: StatusJson, others: readonly Answered[]): str
 }
 
 /** The old key lasts until every cosigner has removed it. */
-function rotationLine({ rotation }: StatusJson['chains'][number], seen: readonly Seen[]): Line | undefined {
+function rotationLine({ rotation }: ChainJson, seen: readonly Seen[]): Line | undefined {
   const keepers = seen.flatMap((each) =>
     each.rotation?.switched ? { cosigner: each.cosigner, ...each.rotation } : [],
   );
@@ -177,7 +177,7 @@ function isUntold(findings: readonly Finding[]): (warning: WarningLine) => boole
   };
 }
 
-function warningLines(reports: readonly Reported[]): WarningLine[] {
+function warningLines(reports: readonly StatusJson[]): WarningLine[] {
   const all = reports.flatMap(({ cosigner, warnings }) => warnings.map((each) => ({ ...each, cosigner })));
   const groups = groupBy(
     all,
@@ -197,7 +197,7 @@ function warningLines(reports: readonly Reported[]): WarningLine[] {
 }
 
 /** An operator who has not set backups up may have copies that no cosigner knows of. */
-function backupAdvice(epoch: number, reports: readonly Reported[]): string | undefined {
+function backupAdvice(epoch: number, reports: readonly StatusJson[]): string | undefined {
   const names = reports.flatMap(({ cosigner, backup }) =>
     backup?.current === false && !backup.required ? cosigner : [],
   );
@@ -222,7 +222,7 @@ function otherLine({ name, status, problem }: Answered, { peers, version }: Stat
   return { name, isFine: false, words: `AWAY: ${why}. See whether it runs, and its log` };
 }
 
-function cosignerLine({ cosigner, ready, unready, role }: Reported, rttMs: number | null | undefined): Line {
+function cosignerLine({ cosigner, ready, unready, role }: StatusJson, rttMs: number | null | undefined): Line {
   const words = ready ? (role === 'leader' ? 'leads' : 'ready') : `NOT READY: ${unready ?? 'it does not say why'}`;
   return { name: cosigner, isFine: ready, words: typeof rttMs === 'number' ? `${words}, ${rttMs} ms away` : words };
 }
@@ -230,29 +230,27 @@ function cosignerLine({ cosigner, ready, unready, role }: Reported, rttMs: numbe
 function chainView(
   { chainId, address, silence }: Pick<Seen, 'chainId' | 'address' | 'silence'>,
   seen: readonly Seen[],
-  sight: SightView,
 ): Omit<ChainView, 'keyWords'> {
   const [highest] = seen
     .flatMap(({ height, round, step }) =>
       height === null || round === null || step === null ? [] : [{ height, round, step }],
     )
     .sort(byHeight);
-  const nodes = new Map<string, SeenNode[]>();
-  for (const { cosigner, nodes: list } of seen)
-    for (const node of list) nodes.set(node.address, [...(nodes.get(node.address) ?? []), { ...node, cosigner }]);
+  const shown = viewBlocks(seen);
+  const nodes = nodesByAddress(seen);
   const isUsed = isServed(seen);
   // The pause says the same, and more.
-  const isExplained = sight.held === 'paused' && silence?.cause === 'refused' && Boolean(seen[0]?.pause);
+  const isExplained = shown.held === 'paused' && silence?.cause === 'refused' && Boolean(seen[0]?.pause);
   return {
-    ...sight,
+    ...shown,
     chainId,
     address,
     moniker: bestValidator(seen)?.moniker ?? undefined,
     untilJailMs: bestValidator(seen)?.slashing?.untilJailMs ?? undefined,
     facts: factLines(seen),
     signed: highest,
-    nodes: [...nodes].map(([name, each]) => nodeLine(name, each, isUsed, sight.held === 'standby')),
-    nodesServed: [...nodes.values()].filter((each) => each.some(({ connected }) => connected)).length,
+    nodes: nodes.map(([name, each]) => nodeLine(name, each, isUsed, shown.held === 'standby')),
+    nodesServed: nodes.filter(([, each]) => each.some(({ connected }) => connected)).length,
     silence: silence && !isExplained ? { name: 'NO VOTES', isFine: false, words: silence.text } : undefined,
   };
 }

@@ -18,15 +18,13 @@ import {
 } from '@quorumsign/net/http';
 import type { Answered } from './cluster-view.js';
 import type { Metrics } from './metrics.js';
-import { unreadyReason } from './readiness.js';
-import { type ConsoleStatus, renderStatus } from './status.js';
 import { renderStatusPage, SCRIPT_HASH } from './status-page.js';
-import { Turns } from './turns.js';
+import type { StatusJson } from './status-schema.js';
 
 export interface HttpServerOptions {
   /** `HOST:PORT`; port 0 takes a free one. */
   readonly listen: string;
-  readonly status: () => ConsoleStatus;
+  readonly status: () => StatusJson;
   /** What the other cosigners say of themselves. */
   readonly others: () => Promise<readonly Answered[]>;
   readonly metrics: Metrics;
@@ -34,7 +32,7 @@ export interface HttpServerOptions {
 
 /** What one request is answered from. */
 interface Sources extends Pick<HttpServerOptions, 'others' | 'metrics'> {
-  readonly status: () => Promise<ConsoleStatus>;
+  readonly status: () => Promise<StatusJson>;
 }
 
 interface Answer {
@@ -54,13 +52,13 @@ const HEADERS = {
 /**
  * Starts listening.
  *
- * @throws ConsoleError `ADDRESS_INVALID`, `LISTEN_FAILED`
+ * @throws Problem `ADDRESS_INVALID`, `LISTEN_FAILED`
  */
 export async function createHttpServer(options: HttpServerOptions): Promise<RunningServer> {
   const address = parseListenAddress(options.listen);
   const turns = new Turns();
   const server = createBoundedServer((request, response) => {
-    const status = (): Promise<ConsoleStatus> => turns.take(response).then(() => options.status());
+    const status = (): Promise<StatusJson> => turns.take(response).then(() => options.status());
     void respond({ ...options, status }, request, response);
   });
   // Without a host it takes `::`, or 0.0.0.0 on a system without IPv6.
@@ -91,8 +89,8 @@ async function answerTo(options: Sources, request: IncomingMessage): Promise<Ans
     case '/healthz':
       return { status: 200, type: TEXT, body: 'ok\n' };
     case '/readyz': {
-      const reason = unreadyReason(await options.status());
-      return { status: reason === undefined ? 200 : 503, type: TEXT, body: `${reason ?? 'ready'}\n` };
+      const { ready, unready } = await options.status();
+      return { status: ready ? 200 : 503, type: TEXT, body: `${unready ?? 'ready'}\n` };
     }
     case '/metrics':
       return {
@@ -102,7 +100,7 @@ async function answerTo(options: Sources, request: IncomingMessage): Promise<Ans
       };
     case '/status': {
       const others = new URLSearchParams(query.join('?')).has('others') ? await options.others() : undefined;
-      const body = `${JSON.stringify({ ...renderStatus(await options.status()), others })}\n`;
+      const body = `${JSON.stringify({ ...(await options.status()), others })}\n`;
       return { status: 200, type: JSON_TYPE, body };
     }
     case '/': {
@@ -117,5 +115,35 @@ async function answerTo(options: Sources, request: IncomingMessage): Promise<Ans
     }
     default:
       return { status: 404, type: TEXT, body: 'expected /healthz, /readyz, /metrics, /status or /\n' };
+  }
+}
+
+/**
+ * A status is built on the thread that signs, and anybody who reaches the port can ask for many at once. So
+ * only one request goes on in each turn of the event loop, and votes and heartbeats come in between.
+ */
+class Turns {
+  /** In the order of arrival. */
+  readonly #waiting = new Set<() => void>();
+  #isTaken = false;
+
+  /** Never ends if the client goes away before its turn. So no more wait than there are connections. */
+  take(response: ServerResponse): Promise<void> {
+    return new Promise((resolve) => {
+      if (response.destroyed) return;
+      this.#waiting.add(resolve);
+      response.once('close', () => this.#waiting.delete(resolve));
+      if (!this.#isTaken) this.#next();
+    });
+  }
+
+  #next(): void {
+    const [first] = this.#waiting;
+    this.#isTaken = first !== undefined;
+    if (first === undefined) return;
+    this.#waiting.delete(first);
+    // The first of these may run before Node has read any socket again.
+    setImmediate(() => setImmediate(() => this.#next()));
+    first();
   }
 }

@@ -1,10 +1,9 @@
-export { type ChainRow, type ChainTable, FLOOR_ROUND, notesByHeading, tabulate, viewChain } from './chain-table.js';
+export { type ChainRow, type ChainTable, notesByHeading, tabulate, viewChain } from './chain-table.js';
 export { type ClusterView, noKeyYet, viewCluster } from './cluster-view.js';
-export { causeWords, type Finding, findingText, hiderAmong, type Problem, sentences } from './findings.js';
+export { causeWords, type FindingGroup, findingText, hiderAmong, sentences } from './findings.js';
 export { createHttpServer } from './http-server.js';
-export type { Line } from './line.js';
 export { mayStop, restartRank, type StopVerdict } from './may-stop.js';
+export type { AskedStatus } from './member-view.js';
 export { createMetrics, type Metrics } from './metrics.js';
-export { type ConsoleChain, type ConsoleStatus, renderStatus, type StatusJson } from './status.js';
-export { statusSchema } from './status-schema.js';
-export type { AskedStatus } from './witness.js';
+export { type ChainJson, type Finding, FLOOR_ROUND, type StatusJson, statusSchema } from './status-schema.js';
+export type { Line } from './words.js';

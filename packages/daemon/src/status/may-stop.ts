@@ -6,7 +6,7 @@
  * status that is missing or out of date takes a stand-in away, and never adds one.
  */
 
-import { type AskedStatus, type Witness, witnessesOf } from './witness.js';
+import { type AskedStatus, type MemberView, memberViews } from './member-view.js';
 
 export type StopCode = 'NO_MEMBER' | 'NONE_READY' | 'PARTIAL_VIEW' | 'NO_SPARE' | 'TOO_FEW' | 'CHAIN_NEEDS_IT';
 
@@ -21,19 +21,19 @@ export type StopVerdict =
       readonly reason: string;
     };
 
-type Witnesses = ReadonlyMap<string, Witness>;
+type Views = ReadonlyMap<string, MemberView>;
 /** A chain with one reset number. Members with different numbers do not sign together. */
-type Life = { readonly chainId: string; readonly resetNumber: number };
+type ChainSinceReset = { readonly chainId: string; readonly resetNumber: number };
 
 /** @param statuses - of the cosigners that have answered just now */
 export function mayStop(name: string, statuses: readonly AskedStatus[]): StopVerdict {
-  const witnesses = witnessesOf(statuses);
-  const all = [...witnesses.values()];
+  const views = memberViews(statuses);
+  const all = [...views.values()];
   const [newest] = all.map(({ status }) => status).sort((a, b) => b.epoch - a.epoch);
   if (newest === undefined) return no('NONE_READY', 'no cosigner answers');
   const { epoch, threshold } = newest;
   const members = [newest.cosigner, ...newest.peers.map((peer) => peer.name)].sort();
-  const own = witnesses.get(name);
+  const own = views.get(name);
   if (own === undefined && !members.includes(name)) return no('NO_MEMBER', `the members are ${members.join(', ')}`);
   // A newcomer has no key share yet.
   if (own?.status.epoch === 0) return { may: true };
@@ -41,25 +41,25 @@ export function mayStop(name: string, statuses: readonly AskedStatus[]): StopVer
   if (own?.isSick && own.status.signers?.groups.every((group) => !group.members.includes(name))) return { may: true };
 
   const others = members.filter((each) => each !== name);
-  const unfit = unfitAmong(others, witnesses, epoch);
+  const unfit = unfitAmong(others, views, epoch);
   // An election looks like this too, so it does not show that nothing is signed.
   if (all.every(({ status }) => !status.ready)) return no('NONE_READY', 'no cosigner is ready', unfit);
-  if (members.filter((each) => witnesses.has(each)).length < threshold)
+  if (members.filter((each) => views.has(each)).length < threshold)
     return no('PARTIAL_VIEW', `fewer than ${threshold} cosigners answer`, unfit);
   if (others.length < threshold && unfit.size === 0)
     return no('NO_SPARE', `a ${threshold}-of-${members.length} cluster needs every member`);
-  const present = members.filter((each) => all.some((witness) => witness.reaches(each)));
+  const present = members.filter((each) => all.some((view) => view.reaches(each)));
   if (!present.includes(name) && !own?.status.ready) return { may: true };
   // A sick member is kept only for a chain. Otherwise two hung disks would wait for each other.
   if (others.length - unfit.size < threshold && !own?.isSick)
     return no('TOO_FEW', `the cluster needs ${threshold} healthy others`, unfit);
 
-  for (const life of livesOf(all)) {
+  for (const chain of chainsOf(all)) {
     // One that is connected and does not answer may well sign.
-    const signers = present.filter((each) => witnesses.get(each)?.whyNot(life) === undefined);
+    const signers = present.filter((each) => views.get(each)?.whyNot(chain) === undefined);
     if (!signers.includes(name) || signers.length < threshold) continue;
-    const lacking = unfitAmong(others, witnesses, epoch, life);
-    const { chainId } = life;
+    const lacking = unfitAmong(others, views, epoch, chain);
+    const { chainId } = chain;
     if (others.length - lacking.size < threshold)
       return { ...no('CHAIN_NEEDS_IT', `${chainId} needs ${threshold} healthy others`, lacking), chainId };
   }
@@ -69,7 +69,7 @@ export function mayStop(name: string, statuses: readonly AskedStatus[]): StopVer
 }
 
 /** No wait would end this doubt, so it refuses no stop. */
-function doubtOf({ name, status }: Witness): string | undefined {
+function doubtOf({ name, status }: MemberView): string | undefined {
   const far = status.sick?.find((each) => each.name === name);
   return (
     far && `${name} is ${far.delayMs} ms away, and each vote will wait for it. A quick chain can miss blocks meanwhile`
@@ -81,7 +81,7 @@ function doubtOf({ name, status }: Witness): string | undefined {
  * wait for what their restart fixes. A sick one is the very first. The leader is last, so that it changes once.
  */
 export function restartRank(name: string, statuses: readonly AskedStatus[]): number {
-  const own = witnessesOf(statuses).get(name);
+  const own = memberViews(statuses).get(name);
   const rank = !own?.status.ready || own.isSick ? 0 : own.status.role === 'leader' ? 2 : 1;
   return mayStop(name, statuses).may ? rank : 3 + rank;
 }
@@ -95,28 +95,33 @@ function no(
   return { may: false, code, waitsFor: [...unfit.keys()], reason };
 }
 
-function livesOf(witnesses: readonly Witness[]): Iterable<Life> {
-  const lives = new Map<string, Life>();
-  for (const { chainId, resetNumber = 0 } of witnesses.flatMap(({ status }) => status.chains))
-    lives.set(`${resetNumber} ${chainId}`, { chainId, resetNumber });
-  return lives.values();
+function chainsOf(views: readonly MemberView[]): Iterable<ChainSinceReset> {
+  const chains = new Map<string, ChainSinceReset>();
+  for (const { chainId, resetNumber = 0 } of views.flatMap(({ status }) => status.chains))
+    chains.set(`${resetNumber} ${chainId}`, { chainId, resetNumber });
+  return chains.values();
 }
 
 /** @returns those that cannot stand in, each with the cause. The rest all count on each other */
-function unfitAmong(names: readonly string[], witnesses: Witnesses, epoch: number, life?: Life): Map<string, string> {
+function unfitAmong(
+  names: readonly string[],
+  views: Views,
+  epoch: number,
+  chain?: ChainSinceReset,
+): Map<string, string> {
   const unfit = new Map<string, string>();
-  const fit = new Set<Witness>();
+  const fit = new Set<MemberView>();
   for (const name of names) {
-    const witness = witnesses.get(name);
-    const ofChain = life && (witness?.whyNot(life) ?? witness?.whyNotYet(life.chainId, witnesses.values()));
-    const why = witness && (troubleOf(witness, epoch) ?? ofChain);
-    if (witness !== undefined && why === undefined) fit.add(witness);
+    const view = views.get(name);
+    const ofChain = chain && (view?.whyNot(chain) ?? view?.whyNotYet(chain.chainId, views.values()));
+    const why = view && (troubleOf(view, epoch) ?? ofChain);
+    if (view !== undefined && why === undefined) fit.add(view);
     else unfit.set(name, why ?? 'does not answer');
   }
   // Any of them may lead next, so each pair must work. The one that most others doubt is left out first.
   while (fit.size > 0) {
     const [worst] = [...fit]
-      .map((one) => ({ one, doubters: [...fit].filter((each) => !each.countsOn(one.name, life?.chainId)) }))
+      .map((one) => ({ one, doubters: [...fit].filter((each) => !each.countsOn(one.name, chain?.chainId)) }))
       .sort((a, b) => b.doubters.length - a.doubters.length);
     const doubter = worst?.doubters[0];
     if (worst === undefined || doubter === undefined) break;
@@ -127,7 +132,7 @@ function unfitAmong(names: readonly string[], witnesses: Witnesses, epoch: numbe
   return unfit;
 }
 
-function troubleOf({ name, status, isSick }: Witness, epoch: number): string | undefined {
+function troubleOf({ name, status, isSick }: MemberView, epoch: number): string | undefined {
   if (status.epoch !== epoch) return `is not in epoch ${epoch} yet`;
   if (status.signers === undefined) return 'runs a release before 0.4.0: upgrade it with the command of 0.4.0';
   const sick = status.sick?.find((each) => each.name === name);

@@ -11,11 +11,9 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LatencyHistogram } from '@quorumsign/net/http';
-import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
-import { createChainMetrics } from './chain-metrics.js';
-import { createFindingMetrics } from './finding-metrics.js';
-import { SILENCE_CAUSES } from './silence.js';
-import { type ConsoleStatus, validatorAddress } from './status.js';
+import { Counter, collectDefaultMetrics, Registry } from 'prom-client';
+import { createGauges } from './gauges.js';
+import type { StatusJson } from './status-schema.js';
 
 /**
  * Upper bounds of the latency histogram. A healthy signature takes one round trip and one disk
@@ -35,7 +33,6 @@ const LOOP_LOOK_MS = 500;
 /** A scrape lets votes be signed after so many characters, which take a few milliseconds. */
 const PIECE_CHARACTERS = 64 * 1024;
 
-const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 const RESULTS = ['signed', 'denied', 'failed'];
 const STEPS = ['proposal', 'prevote', 'precommit'];
 
@@ -59,7 +56,7 @@ export interface Metrics {
   hedged(event: { readonly chainId: string }): void;
   readonly contentType: string;
   /** Returns all metrics in Prometheus's text format. Gauges have the values of this status. */
-  render(status: ConsoleStatus): Promise<string>;
+  render(status: StatusJson): Promise<string>;
 }
 
 /** Creates the metrics in their own registry. */
@@ -69,9 +66,7 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
     collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LOOP_LOOK_MS });
   const counters = createCounters(registry);
   const latency = new LatencyHistogram(SIGN_LATENCY_BUCKETS_SECONDS);
-  const setFromStatus = createStatusMetrics(registry);
-  const setFromChains = createChainMetrics(registry);
-  const setFromFindings = createFindingMetrics(registry);
+  const setGauges = createGauges(registry);
   let lastLeader: string | undefined;
   // `increase()` misses the first event of a series that was not there before, at 0.
   const begun = new Set<string>();
@@ -116,9 +111,7 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
       for (const chainId of served) begin(chainId);
       for (const culprit of [status.cosigner, ...status.peers.map(({ name }) => name)])
         counters.badShares.inc({ culprit }, 0);
-      setFromStatus(status);
-      setFromChains(status);
-      setFromFindings(status);
+      setGauges(status);
       return await renderInPieces(registry, latency);
     },
   };
@@ -163,82 +156,5 @@ function createCounters(registry: Registry) {
       labelNames: ['chain'],
       registers,
     }),
-  };
-}
-
-function createStatusMetrics(registry: Registry): (status: ConsoleStatus) => void {
-  const gauge = (name: string, help: string, ...labelNames: string[]) =>
-    new Gauge({ name, help, labelNames, registers: [registry] });
-  const ready = gauge('quorumsign_ready', '1 while requests can be signed');
-  const role = gauge('quorumsign_role', '1 for the role that this cosigner has', 'role');
-  const term = gauge('quorumsign_term', 'Raft term');
-  const margin = gauge('quorumsign_safety_margin', 'Cosigners that may lie or be cloned without harm: 2t - n - 1');
-  const busy = gauge('quorumsign_busy_ratio', 'Share of the last minute in which the signing thread had work');
-  const connected = gauge('quorumsign_peer_connected', '1 while the peer is connected', 'peer');
-  const fenced = gauge('quorumsign_peer_fenced', '1 while the peer is refused: it came back on an older disk', 'peer');
-  const rtt = gauge('quorumsign_peer_rtt_seconds', 'Round trip to the peer', 'peer');
-  const height = gauge('quorumsign_mark_height', 'Highest height for which a share may have left', 'chain');
-  const round = gauge('quorumsign_mark_round', 'Round of the mark', 'chain');
-  const nonces = gauge('quorumsign_nonces', 'Nonce pairs in the pool', 'chain');
-  const node = gauge('quorumsign_node_connected', '1 while the node is connected', 'chain', 'node');
-  const warnings = gauge('quorumsign_warnings', 'Problems that an operator must fix: see quorumsign status', 'kind');
-  const backup = gauge('quorumsign_backup_missing', '1 while the current epoch has no backup', 'required');
-  const badChain = gauge(
-    'quorumsign_bad_chain',
-    "1 while the chain's entry cannot be used: see quorumsign status",
-    'chain',
-    'served',
-  );
-  const silence = gauge(
-    'quorumsign_silence',
-    '1 while the validator gets no signatures for this cause: see quorumsign status',
-    'chain',
-    'validator',
-    'cause',
-  );
-  const failures = new Counter({
-    name: 'quorumsign_node_failures_total',
-    help: 'Connections with the node that failed or were lost, by cause',
-    labelNames: ['chain', 'node', 'cause'],
-    registers: [registry],
-  });
-  return (status) => {
-    for (const each of [role, connected, fenced, rtt, height, round, nonces, node, warnings, backup, silence, failures])
-      each.reset();
-    badChain.reset();
-    for (const { chainId, served } of status.badChains ?? [])
-      badChain.set({ chain: chainId, served: String(served) }, 1);
-    ready.set(Number(status.ready));
-    for (const each of new Set([...ROLES, status.role])) role.set({ role: each }, Number(each === status.role));
-    term.set(Number(status.term));
-    margin.set(status.safetyMargin);
-    busy.set(status.busy ?? 0);
-    for (const { kind } of status.warnings) warnings.inc({ kind });
-    if (status.backup !== undefined)
-      backup.set({ required: String(status.backup.required) }, Number(!status.backup.current));
-    for (const peer of status.peers) {
-      connected.set({ peer: peer.name }, Number(peer.connected));
-      fenced.set({ peer: peer.name }, Number(peer.fenced ?? false));
-      if (peer.rttMs !== undefined) rtt.set({ peer: peer.name }, peer.rttMs / 1000);
-    }
-    for (const chain of status.chains) {
-      const labels = { chain: chain.chainId };
-      if (chain.mark !== undefined) {
-        height.set(labels, Number(chain.mark.height));
-        round.set(labels, chain.mark.round);
-      }
-      nonces.set(labels, chain.nonces);
-      if (chain.publicKey !== undefined) {
-        // The address tells two clusters on one chain apart, whatever their jobs are called.
-        const validator = validatorAddress(chain.publicKey);
-        for (const cause of SILENCE_CAUSES)
-          silence.set({ ...labels, validator, cause }, Number(cause === chain.silence?.cause));
-      }
-      for (const each of chain.nodes) {
-        const nodeLabels = { ...labels, node: each.address };
-        node.set(nodeLabels, Number(each.connected));
-        for (const [cause, count] of Object.entries(each.failures ?? {})) failures.inc({ ...nodeLabels, cause }, count);
-      }
-    }
   };
 }

@@ -1,8 +1,7 @@
 /** Which cosigner serves a node. Pure. */
 
-import type { Line } from './line.js';
-import type { NodeJson } from './status.js';
-import { ageInWords } from './time-words.js';
+import type { NodeJson, Seen, StatusJson } from './status-schema.js';
+import { ageInWords, groupBy, type Line } from './words.js';
 
 export type SeenNode = NodeJson & { readonly cosigner: string };
 
@@ -13,6 +12,12 @@ export const RELAY_WORDS: ReadonlyMap<string, string> = new Map([
   ['waiting', 'its relay waits for more cosigners to name the key'],
   ['away', 'its relay is away'],
 ]);
+
+/** What all cosigners say of each node of a chain. */
+export function nodesByAddress(seen: readonly Seen[]): [address: string, alike: SeenNode[]][] {
+  const nodes = seen.flatMap(({ cosigner, nodes: list }) => list.map((node) => ({ cosigner, ...node })));
+  return [...groupBy(nodes, ({ address }) => address)];
+}
 
 /** @returns undefined if no cosigner knows of a relay there */
 export function relayState(seen: readonly NodeJson[]): string | undefined {
@@ -56,4 +61,10 @@ export function nodeLine(name: string, seen: readonly SeenNode[], isUsed: boolea
 export function isServed(seen: readonly { readonly nodes: readonly NodeJson[] }[]): boolean {
   const nodes = seen.flatMap((chain) => chain.nodes);
   return nodes.length === 0 || nodes.some(({ connected, relay }) => connected || relay === 'spare');
+}
+
+/** Whether a cosigner runs that did not answer, perhaps behind a broken link. It may serve a node. */
+export function hasUnheardPeer(reports: readonly Pick<StatusJson, 'cosigner' | 'peers'>[]): boolean {
+  const heard = reports.map(({ cosigner }) => cosigner);
+  return reports.flatMap(({ peers }) => peers).some(({ name, connected }) => connected && !heard.includes(name));
 }

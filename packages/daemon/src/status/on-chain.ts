@@ -3,23 +3,20 @@
  * every few seconds, so the recent blocks are one letter each.
  */
 
-import type * as schema from './status-schema.js';
-import { type JsonOf, STRIP_BLOCKS_MAX } from './status-schema.js';
+import { type EndpointJson, type OnChain, STRIP_BLOCKS_MAX } from './status-schema.js';
 
 export const INCLUSIONS = ['signed', 'nil', 'missed', 'outside'] as const;
 /** What a commit says of the validator. `outside`: not in the active set. */
 export type Inclusion = (typeof INCLUSIONS)[number];
 
 export const RPC_WARNING = 'rpc';
+/** The mark is at the height that is being decided, and an endpoint at the one before. */
+export const BEHIND_MAX = 2n;
 const LETTERS: Readonly<Record<Inclusion, string>> = { signed: 's', nil: 'n', missed: 'm', outside: 'o' };
 const BY_LETTER: ReadonlyMap<string, Inclusion> = new Map(INCLUSIONS.map((each) => [LETTERS[each], each]));
 /** Twice the commits that a start reads back. */
 const UNREAD_MAX = 40;
 const UNKNOWN_LETTER = '?';
-
-export type OnChain = JsonOf<typeof schema.onChain>;
-
-export type EndpointJson = JsonOf<typeof schema.endpoint>;
 
 export interface StripBlock {
   readonly height: bigint;
@@ -60,7 +57,7 @@ export function hasLiveEndpoint({ endpoints }: OnChain): boolean {
  *
  * @param all - this cosigner first
  */
-export function bestSight<T extends { readonly onChain?: OnChain | undefined }>(
+export function bestReading<T extends { readonly onChain?: OnChain | undefined }>(
   all: readonly T[],
 ): (T & { readonly onChain: OnChain }) | undefined {
   const seeing = all.filter((each): each is T & { readonly onChain: OnChain } => each.onChain !== undefined);
@@ -83,4 +80,9 @@ const STATE_WORDS: ReadonlyMap<string, string> = new Map([
 export function endpointWords({ state, height, problem, unread }: EndpointJson): string {
   const words = STATE_WORDS.get(state) ?? `is ${state}${unread === undefined ? '' : `, but owes ${unread} commits`}`;
   return `${words}${height === null ? '' : `, at height ${height}`}${problem === undefined ? '' : `: ${problem}`}`;
+}
+
+/** @returns 0 if none has a height */
+export function highest(all: readonly { readonly height: string | null }[]): bigint {
+  return all.map(({ height }) => BigInt(height ?? 0)).reduce((a, b) => (a > b ? a : b), 0n);
 }

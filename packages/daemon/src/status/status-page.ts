@@ -7,13 +7,12 @@
  */
 
 import { createHash } from 'node:crypto';
-import { type ChainRow, type ChainTable, FLOOR_ROUND, notesByHeading, tableOf, viewChain } from './chain-table.js';
+import { type ChainRow, type ChainTable, notesByHeading, tableOf, viewChain } from './chain-table.js';
 import { type Answered, type ChainView, type ClusterView, viewCluster } from './cluster-view.js';
-import { causeWords, type Problem } from './findings.js';
-import type { Line } from './line.js';
+import { causeWords, type FindingGroup } from './findings.js';
 import type { Inclusion, StripBlock } from './on-chain.js';
-import { type ConsoleStatus, renderStatus } from './status.js';
-import { ageInWords } from './time-words.js';
+import { FLOOR_ROUND, type StatusJson } from './status-schema.js';
+import { ageInWords, type Line } from './words.js';
 
 const STYLE = `
 :root{color-scheme:light dark;--ok:light-dark(#0a6b2d,#5fd38a);--bad:light-dark(#b00020,#ff7a85);--warn:light-dark(#8a5300,#f0b955);--note:light-dark(#0b57a4,#8ab8ff);--soft:light-dark(#666,#aaa);--line:light-dark(#ddd,#3a3a3a)}
@@ -57,7 +56,7 @@ export const SCRIPT_HASH = `'sha256-${createHash('sha256').update(SCRIPT).digest
 const SLOW_MS = 1000;
 const PLOT_HEIGHT = 100;
 const BAR_WIDTH = 10;
-/** Each verdict has a sign of its own, so the strip needs no colour. */
+/** Each inclusion has a sign of its own, so the strip needs no colour. */
 const CELLS: Readonly<Record<Inclusion | 'unknown', { readonly sign: string; readonly words: string }>> = {
   signed: { sign: '·', words: 'signed' },
   nil: { sign: 'n', words: 'nil' },
@@ -71,19 +70,19 @@ const CELLS: Readonly<Record<Inclusion | 'unknown', { readonly sign: string; rea
  *
  * @param chainId - shows only this chain, in full
  */
-export function renderStatusPage(status: ConsoleStatus, others: readonly Answered[], chainId?: string): string {
-  const whole = viewCluster(renderStatus(status), others);
+export function renderStatusPage(status: StatusJson, others: readonly Answered[], chainId?: string): string {
+  const whole = viewCluster(status, others);
   const one = chainId === undefined ? undefined : viewChain(whole, chainId);
   const view = one ?? whole;
   const table = tableOf(view);
-  const { verdict } = view;
+  const { headline } = view;
   const worst = view.judged.worst;
   const present = view.cosigners.filter(({ isFine }) => isFine).length;
   const isPaused = whole.chains.some(({ held }) => held === 'paused');
   return [
     '<!doctype html><html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">',
-    `<title>${isPaused ? 'PAUSED: ' : ''}${escapeHtml(verdict.name)}</title><style>${STYLE}</style></head><body><main>`,
-    `<h1>Cluster ${escapeHtml(verdict.name)}</h1><p id="headline" class="${worst?.severity === 'warning' ? 'warn' : classOf(verdict)}">${escapeHtml(verdict.words)}</p>`,
+    `<title>${isPaused ? 'PAUSED: ' : ''}${escapeHtml(headline.name)}</title><style>${STYLE}</style></head><body><main>`,
+    `<h1>Cluster ${escapeHtml(headline.name)}</h1><p id="headline" class="${worst?.severity === 'warning' ? 'warn' : classOf(headline)}">${escapeHtml(headline.words)}</p>`,
     worst === undefined ? '' : `<p id="next"><b>Next:</b> ${escapeHtml(worst.next)}</p>`,
     ...view.judged.further
       .filter(({ severity }) => severity === 'critical')
@@ -127,11 +126,11 @@ function soft(text: string | undefined): string {
 }
 
 function findingDetails({ judged }: ClusterView, { warnings }: ChainTable): string {
-  const problems = [judged.worst ?? [], judged.further].flat();
-  const item = (each: Problem): string =>
+  const groups = [judged.worst ?? [], judged.further].flat();
+  const item = (each: FindingGroup): string =>
     `<li><p><b>${escapeHtml(causeWords(each))}</b> <code class="soft">${escapeHtml(each.code)}</code></p>${soft(each.detail)}<p>Next: ${escapeHtml(each.next)}</p></li>`;
-  const items = problems.length === 0 ? '' : `<ul>${problems.map(item).join('')}</ul>`;
-  return details('findings', `Findings: ${problems.length + warnings.length}`, items + list(warnings));
+  const items = groups.length === 0 ? '' : `<ul>${groups.map(item).join('')}</ul>`;
+  return details('findings', `Findings: ${groups.length + warnings.length}`, items + list(warnings));
 }
 
 function list(lines: readonly Line[]): string {
@@ -184,7 +183,7 @@ function row(
   return `<tr><th scope="row">${link}${named}</th><td class="${isMild ? 'warn' : classOf(state)}">${escapeHtml(state.words)}${jail}</td><td>${escapeHtml(signed)}</td><td>${nodes}</td>${hasBlocks ? `<td>${last}</td>` : ''}</tr>`;
 }
 
-function chainSection({ chainId, address, keyWords, rotation, signed, nodes, silence, ...sight }: ChainView): string {
+function chainSection({ chainId, address, keyWords, rotation, signed, nodes, silence, ...shown }: ChainView): string {
   const last =
     signed === undefined
       ? 'nothing signed yet'
@@ -194,7 +193,7 @@ function chainSection({ chainId, address, keyWords, rotation, signed, nodes, sil
   const key = address === null ? escapeHtml(keyWords) : `validator <code>${escapeHtml(address)}</code>`;
   return section(
     escapeHtml(chainId),
-    `<p>${escapeHtml(last)} · ${key}</p>${strip(sight)}${list([sight.blocks ?? [], sight.facts ?? [], sight.pause ?? [], rotation ?? [], silence ?? [], sight.badEntry ?? [], nodes, sight.endpoints ?? []].flat())}`,
+    `<p>${escapeHtml(last)} · ${key}</p>${strip(shown)}${list([shown.blocks ?? [], shown.facts ?? [], shown.pause ?? [], rotation ?? [], silence ?? [], shown.badEntry ?? [], nodes, shown.endpoints ?? []].flat())}`,
   );
 }
 

@@ -1,24 +1,29 @@
 /**
- * The status as JSON. Its types are derived from this schema, with which a command or another
- * cosigner reads it. The sender may be Byzantine, so texts and lists have size limits, and unknown
- * fields are dropped. The reader must limit the lists that grow with the number of chains.
+ * The status of a cosigner: the JSON of `/status`, of the admin socket and of `status -o json`. Operators
+ * rely on its names, so none is renamed. Heights are decimal strings, as in CometBFT's own files.
+ *
+ * A command or another cosigner reads it with this schema. The sender may be Byzantine, so texts and lists
+ * have size limits, and unknown fields are dropped. The reader must limit the lists that grow with the chains.
  */
 
 import { z } from 'zod';
 
 type DeepReadonly<T> = { readonly [Key in keyof T]: DeepReadonly<T[Key]> };
-export type JsonOf<Schema> = DeepReadonly<z.output<Schema>>;
+type JsonOf<Schema> = DeepReadonly<z.output<Schema>>;
 
-export const LIST_MAX = 100;
+const LIST_MAX = 100;
 export const STRIP_BLOCKS_MAX = 100;
 /** No cosigner announces more chains. */
 const GROUPED_MAX = 2 ** 12;
-const TEXT_MAX = 500;
-/** The text of a silence has a reason, the nodes and a remedy. */
-const SILENCE_TEXT_MAX = 2000;
-export const text = z.string().transform((found) => found.slice(0, TEXT_MAX));
+/** A floor covers a whole height, so it has the highest round. */
+export const FLOOR_ROUND: number = 2 ** 31 - 1;
+export const SILENCE_CAUSES = ['refused', 'no-quorum', 'no-node', 'not-asked'] as const;
 
-export const node = z.object({
+export const text = z.string().transform((found) => found.slice(0, 500));
+/** For several sentences, which may name every node. */
+const longText = z.string().transform((found) => found.slice(0, 2000));
+
+const node = z.object({
   address: text,
   /** The node asks this cosigner. */
   connected: z.boolean(),
@@ -42,7 +47,7 @@ const peer = z.object({
   lastError: text.optional(),
 });
 
-export const sick = z.object({
+const sick = z.object({
   name: text,
   /** `disk`, `cpu`, `link` or `silent`. */
   cause: text,
@@ -66,7 +71,7 @@ const height = z.string().regex(/^[0-9]{1,19}$/);
 
 const ms = z.number().nonnegative();
 
-export const unsigned = z.object({
+const unsigned = z.object({
   firstAgeMs: ms,
   lastAgeMs: ms,
   /** The nodes that asked. */
@@ -78,7 +83,8 @@ export const unsigned = z.object({
   asked: z.object({ height, round: z.int(), step: text }).nullable(),
 });
 
-export const progress = z.object({
+/** What one cosigner has seen of a chain. It has ages and no times, because clocks may differ. */
+const progress = z.object({
   /** Time since the mark of any cosigner rose. Null if the cluster has never voted. */
   quietMs: ms.nullable(),
   /** The last new signature that a node got from this cosigner. */
@@ -93,33 +99,32 @@ export const progress = z.object({
   unsigned: unsigned.nullable(),
 });
 
-export const silence = z.object({
+const silence = z.object({
   chainId: text,
   /** One of `SILENCE_CAUSES`. A later release may have more. */
   cause: text,
   /** When it began, in milliseconds since 1970. */
   sinceMs: z.number(),
   /** How long it has lasted, the last reason, and what to do. */
-  text: z.string().transform((found) => found.slice(0, SILENCE_TEXT_MAX)),
+  text: longText,
 });
 
 const count = z.int().nonnegative();
 
-export const endpoint = z.object({
+const endpoint = z.object({
   /** Has no secret of the URL. */
   name: text,
   /** `unknown`, `live`, `stale`, `catching-up`, `other-chain` or `failing`. A later release may have more. */
   state: text,
   height: height.nullable(),
   problem: text.optional(),
-  /** The cosigner that polls it for the cluster. Absent: this one. */
   /** Only a peer of release 0.4.0 sends it. Without it, the cosigner polls the endpoint itself. */
   readBy: text.optional(),
   /** How many commits below `height` it still owes. */
   unread: count.optional(),
 });
 
-export const onChain = z.object({
+const onChain = z.object({
   /** Whether the key was in the active set at `height`. Null: not known. */
   active: z.boolean().nullable(),
   /** Of the last letter of `blocks`. Null while there is none. */
@@ -177,7 +182,7 @@ export const validator = z.object({
 });
 
 /** The cluster's proposals since this cosigner started, once for each height and round. */
-export const proposals = z.object({
+const proposals = z.object({
   asked: count,
   signed: count,
   /** Those that became the block. Null without RPC endpoints. */
@@ -191,14 +196,14 @@ export const proposals = z.object({
     .optional(),
 });
 
-export const refusals = z.object({
+const refusals = z.object({
   /** By kind of request: what this cosigner has refused since the cluster last signed that kind. */
   open: z.array(z.object({ kind: text, firstAgeMs: ms, lastAgeMs: ms, node: text, reason: text })).max(LIST_MAX),
   /** When it last signed the kinds that other cosigners refuse. */
   signed: z.array(z.object({ kind: text, ageMs: ms })).max(LIST_MAX),
 });
 
-export const rotation = z.object({
+const rotation = z.object({
   oldAddress: text,
   nextAddress: text,
   /** The first height of the next key; null: not known. */
@@ -239,7 +244,7 @@ const chain = z.object({
   validator: validator.optional().catch(undefined),
 });
 
-export const recent = z.object({
+const recent = z.object({
   signatures: z
     .array(
       z.object({
@@ -258,7 +263,7 @@ export const recent = z.object({
   leaders: z.array(z.object({ at: z.iso.datetime(), leader: text })).max(LIST_MAX),
 });
 
-export const badChain = z.object({
+const badChain = z.object({
   /** `chains.3` for an entry whose id cannot be read. */
   chainId: text,
   /** True: the chain goes on with the settings that it had. */
@@ -266,14 +271,14 @@ export const badChain = z.object({
   problem: text,
 });
 
-export const backup = z.object({
+const backup = z.object({
   /** Backups are set up: a missing one is a warning, and a scheduled refresh waits for it. */
   required: z.boolean(),
   /** The cosigner knows of a backup with all its key shares of the current epoch. */
   current: z.boolean(),
 });
 
-export const warning = z.object({
+const warning = z.object({
   /** From a closed set. */
   kind: text,
   text,
@@ -282,9 +287,7 @@ export const warning = z.object({
   chainId: text.optional(),
 });
 
-const longText = z.string().transform((found) => found.slice(0, SILENCE_TEXT_MAX));
-
-export const finding = z.object({
+const finding = z.object({
   /** Names the check, and its row in the runbook. */
   code: text,
   /** `critical`, `warning` or `note`. */
@@ -342,3 +345,16 @@ export const statusSchema = z.object({
   /** The worst first. Absent in the answer to another cosigner. */
   findings: z.array(finding).optional(),
 });
+
+export type StatusJson = JsonOf<typeof statusSchema>;
+export type ChainJson = JsonOf<typeof chain>;
+export type NodeJson = JsonOf<typeof node>;
+export type EndpointJson = JsonOf<typeof endpoint>;
+export type OnChain = JsonOf<typeof onChain>;
+export type Progress = JsonOf<typeof progress>;
+export type Unsigned = JsonOf<typeof unsigned>;
+export type Finding = JsonOf<typeof finding>;
+export type WarningJson = JsonOf<typeof warning>;
+export type BadChainJson = JsonOf<typeof badChain>;
+/** What one cosigner says of a chain. */
+export type Seen = ChainJson & { readonly cosigner: string };

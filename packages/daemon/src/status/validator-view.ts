@@ -1,11 +1,10 @@
 /** What a chain says of the validator and of itself, in lines. Pure. */
 
-import type { Line } from './line.js';
-import { bestSight, hasLiveEndpoint } from './on-chain.js';
-import type { StatusJson } from './status.js';
-import { ageInWords, timeInWords } from './time-words.js';
+import { bestReading, hasLiveEndpoint } from './on-chain.js';
+import type { ChainJson } from './status-schema.js';
+import { ageInWords, type Line, timeInWords } from './words.js';
 
-type Told = Pick<StatusJson['chains'][number], 'validator' | 'onChain' | 'resetNumber' | 'proposals'>;
+type Told = Pick<ChainJson, 'validator' | 'onChain' | 'resetNumber' | 'proposals'>;
 type Validator = NonNullable<Told['validator']>;
 
 const STATE_WORDS: ReadonlyMap<string, string> = new Map([
@@ -34,7 +33,7 @@ export function bestProposals(seen: readonly Told[]): Told['proposals'] {
 export function factLines(seen: readonly Told[]): Line[] {
   const validator = bestValidator(seen);
   const { slashing, upgrade } = validator ?? {};
-  const { halt, missedWithOthers } = bestSight(seen)?.onChain ?? {};
+  const { halt, missedWithOthers } = bestReading(seen)?.onChain ?? {};
   const { asked, signed, committed } = bestProposals(seen) ?? {};
   const facts = {
     validator: validator && validatorWords(validator),
@@ -63,4 +62,20 @@ function validatorWords({ moniker, valcons, state, jailedUntil, height }: Valida
 function slashingWords({ missed, window, left, untilJailMs }: NonNullable<Validator['slashing']>): string {
   const jail = untilJailMs === null ? '' : `. At this rate it is jailed in ${ageInWords(untilJailMs)} at the earliest`;
   return `${missed} missed in the window of ${window} blocks, and ${left} more are allowed${jail}`;
+}
+
+/** For the answer of a command. @returns a sentence; undefined if votes are due, or if that is not known */
+export function whyNoVotesAreDue(validator: ChainJson['validator']): string | undefined {
+  switch (validator?.state) {
+    case 'tombstoned':
+      return 'The validator is tombstoned for a double signature, and can never vote again';
+    case 'jailed':
+      return `The validator is jailed${validator.jailedUntil === null ? '' : `, and can be unjailed from ${timeInWords(validator.jailedUntil)}`}`;
+    case 'inactive':
+      return 'The validator has too little stake for the active set';
+    case 'unregistered':
+      return 'No validator of the chain has this key';
+    default:
+      return undefined;
+  }
 }

@@ -14,9 +14,9 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { MockChain, MockEndpoint } from '../../../../test/support/mock-rpc.mjs';
 import { freePort } from '../../../../test/support/ports.js';
 import { lookOnce } from '../../src/chain-watch/look-once.js';
-import { asEndpointError } from '../../src/chain-watch/problem.js';
 import { CALL_MS_MAX, HttpRpcClient } from '../../src/chain-watch/rpc/rpc-client.js';
 import { RpcWatch } from '../../src/chain-watch/rpc-watch.js';
+import { troubleOf } from '../../src/chain-watch/trouble.js';
 import { TestClock } from './world.js';
 
 const PATIENCE = { timeout: 60_000, interval: 10 };
@@ -51,9 +51,9 @@ function clientOf(endpoint: Endpoint, clock = new TestClock()): HttpRpcClient {
 }
 
 async function failureOf(client: HttpRpcClient) {
-  const error = asEndpointError(await client.call('status', {}).catch((thrown: unknown) => thrown));
-  expect(error.problem.text).not.toContain('SECRET');
-  return { ...error.problem, retryMs: error.retryMs };
+  const error = troubleOf(await client.call('status', {}).catch((thrown: unknown) => thrown));
+  expect(error.text).not.toContain('SECRET');
+  return error;
 }
 
 describe('the client', () => {

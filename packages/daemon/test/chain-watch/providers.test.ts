@@ -1,7 +1,7 @@
 /** Endpoints as providers run them: with a rate limit, or behind a balancer. */
 
 import { expect, it } from 'vitest';
-import { type Cause, EndpointError } from '../../src/chain-watch/problem.js';
+import { type Cause, rpcFailed } from '../../src/chain-watch/trouble.js';
 import { World } from './world.js';
 
 /** Runs `front` before each call of the endpoint. */
@@ -20,7 +20,7 @@ function limit(world: World, rate: number, burst: number, cause: Cause): { reado
   before(world, () => {
     bucket.left = Math.min(burst, bucket.left + ((world.clock.nowMs() - bucket.atMs) * rate) / 1000);
     bucket.atMs = world.clock.nowMs();
-    if (bucket.left < 1 && ++bucket.refused) throw new EndpointError(cause, 'it limits');
+    if (bucket.left < 1 && ++bucket.refused) throw rpcFailed(cause, 'it limits');
     bucket.left--;
   });
   return bucket;
@@ -75,7 +75,7 @@ it('the tip alone makes it live, and the commits come when they can', async () =
   const world = new World();
   let isLimited = true;
   before(world, ({ height }) => {
-    if (isLimited && height) throw new EndpointError('slow', 'it is slow');
+    if (isLimited && height) throw rpcFailed('slow', 'it is slow');
   });
   const alpha = await world.start();
   await world.run(3);
@@ -94,7 +94,7 @@ it('a first look that a rate limit cuts short has shown the newest signature', a
   const world = new World();
   world.chain.add('missed');
   before(world, () => {
-    if (world.endpoint().calls.length >= 3) throw new EndpointError('rate-limit', 'it limits', 10_000);
+    if (world.endpoint().calls.length >= 3) throw rpcFailed('rate-limit', 'it limits', 10_000);
   });
   expect((await world.start()).precommits).toMatchObject([{ height: 30n }]);
 });
@@ -112,7 +112,7 @@ it('the first look lasts until the last commits are read, though the endpoint is
 it('a single question waits for Retry-After too', async () => {
   const world = new World();
   const { watcher } = await world.start();
-  world.errors.set('a', new EndpointError('rate-limit', 'HTTP 429', 50_000));
+  world.errors.set('a', rpcFailed('rate-limit', 'HTTP 429', 50_000));
   await world.run(2);
   world.endpoint().calls = [];
   const answer = watcher.readCommit('mock-1', 'a');

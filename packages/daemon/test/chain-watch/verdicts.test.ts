@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { MockChain } from '../../../../test/support/mock-rpc.mjs';
-import { EndpointError } from '../../src/chain-watch/problem.js';
+import { rpcFailed } from '../../src/chain-watch/trouble.js';
 import { World } from './world.js';
 
 const range = (from: number, to: number, inclusion: string) =>
@@ -101,7 +101,7 @@ describe('the verdicts', () => {
   it('catch up after a gap, with at most 100 blocks', async () => {
     const world = new World();
     const alpha = await world.start();
-    world.errors.set('a', new EndpointError('down', 'it is down'));
+    world.errors.set('a', rpcFailed('down', 'it is down'));
     await world.run(150, 'missed');
     world.errors.clear();
     await world.clock.advance(10_500);
@@ -171,7 +171,7 @@ describe('a bad endpoint beside a good one', () => {
     const world = new World({ inclusion: 'missed' });
     world.endpoint('bad').faults.shift = 1e15;
     const alpha = await world.start(['bad', 'good']);
-    world.errors.set('good', new EndpointError('down', 'it is down'));
+    world.errors.set('good', rpcFailed('down', 'it is down'));
     await world.run(70, 'missed');
     world.errors.clear();
     await world.run(15, 'missed');
@@ -263,8 +263,8 @@ describe('the polls', () => {
 
   it('wait as long as Retry-After says, and ever longer without it', async () => {
     const world = new World();
-    world.errors.set('a', new EndpointError('rate-limit', 'HTTP 429', 50_000));
-    world.errors.set('b', new EndpointError('rate-limit', 'HTTP 429'));
+    world.errors.set('a', rpcFailed('rate-limit', 'HTTP 429', 50_000));
+    world.errors.set('b', rpcFailed('rate-limit', 'HTTP 429'));
     await world.start(['a', 'b']);
     await world.clock.advance(49_000);
     expect(['a', 'b'].map((name) => world.endpoint(name).calls.length)).toEqual([1, 5]);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { EndpointError } from '../../src/chain-watch/problem.js';
+import { rpcFailed } from '../../src/chain-watch/trouble.js';
 import { World } from './world.js';
 
 it.each([
@@ -25,7 +25,7 @@ it('asks again after a failure, and keeps the answer and the height while the en
   expect(alpha.view?.isNeeded).toBeUndefined();
   world.endpoint().faults = {};
   await world.clock.advance(3000);
-  world.errors.set('a', new EndpointError('down', 'it cannot be reached'));
+  world.errors.set('a', rpcFailed('down', 'it cannot be reached'));
   await world.clock.advance(310_000);
   expect(alpha.view).toMatchObject({ isNeeded: true, endpoints: [{ state: 'failing', height: 30n }] });
 });

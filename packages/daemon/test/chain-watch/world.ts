@@ -1,10 +1,9 @@
 /** Cosigners that watch a mock chain, in one thread and in memory, under a clock that the test moves. */
 
 import { createPrivateKey } from 'node:crypto';
-import type { Clock } from '@quorumsign/base';
+import type { Clock, Problem } from '@quorumsign/base';
 import { MockChain, MockEndpoint, type MockInclusion } from '../../../../test/support/mock-rpc.mjs';
 import type { Block, ChainView, EndpointView, SeenPrecommit } from '../../src/chain-watch/chain-watch.js';
-import type { EndpointError } from '../../src/chain-watch/problem.js';
 import { resultOf } from '../../src/chain-watch/rpc/response.js';
 import { Views } from '../../src/chain-watch/views.js';
 import { Watcher } from '../../src/chain-watch/watcher.js';
@@ -61,7 +60,7 @@ export class World {
   readonly cosigners = new Map<string, TestCosigner>();
   readonly #endpoints = new Map<string, MockEndpoint>();
   /** By endpoint: what every call fails with. */
-  readonly errors = new Map<string, EndpointError>();
+  readonly errors = new Map<string, Problem>();
   /** By endpoint: how long a call takes. */
   readonly delaysMs = new Map<string, number>();
 

@@ -30,7 +30,7 @@ describe('a relay is one node for the height limits', () => {
   it.each([false, true])('its distrust follows it to another cosigner, unless one may lie: %s', (hasMargin) => {
     const judge = beside([0n], hasMargin);
     const { height } = judge;
-    judge.witnesses.hear(CHAIN, { readings: [{ height, ageMs: 0 }], blockMs: 6000 });
+    judge.heightReadings.hear(CHAIN, { readings: [{ height, ageMs: 0 }], blockMs: 6000 });
     expect(judge.ask(height + 50n, relayAt('a'), 'beta')).toBe(false);
     expect(judge.ask(height + 1n, relayAt('b'), 'gamma')).toBe(hasMargin);
   });

@@ -9,7 +9,7 @@ import {
   ValidatorSigningInfo,
 } from '../../src/cosmos-sdk/gen/cosmos-sdk/modules.js';
 import type { Request } from '../../src/cosmos-sdk/query.js';
-import type { ChainSight, ValidatorReport } from '../../src/cosmos-sdk/report.js';
+import type { ChainReading, ValidatorReport } from '../../src/cosmos-sdk/report.js';
 import { ValidatorReader } from '../../src/cosmos-sdk/validator-reader.js';
 
 export const keyOf = (index: number): Buffer => createHash('sha256').update(`${index}`).digest();
@@ -73,7 +73,7 @@ export class SdkChain {
     return this.#reader.report(this.keys, this.#sight());
   }
 
-  #sight(): ChainSight {
+  #sight(): ChainReading {
     const blocks = [...this.strip].map(
       (letter, at): SeenBlock => ({
         height: this.height - BigInt(this.strip.length - at),

@@ -7,12 +7,11 @@ import { join } from 'node:path';
 import { silentLogger } from '@quorumsign/base';
 import { createAddressBook } from '@quorumsign/net/dial';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readReceivers } from '../../../home/src/receivers/read-receivers.js';
-import type { Receiver, Service } from '../../../home/src/receivers/services.js';
+import type { Receiver, Service } from '../../../home/src/config/notify-entry.js';
+import { readReceivers } from '../../../home/src/config/read-receivers.js';
 import { TestClock } from '../../../net/test/dial/fake-dns.js';
-import { FORMATS } from '../../src/notify/formats/formats.js';
+import { FORMATS, type Message } from '../../src/notify/formats.js';
 import { CALL_MS_MAX, createHttp } from '../../src/notify/http.js';
-import type { Message } from '../../src/notify/message.js';
 import { Sender } from '../../src/notify/sender.js';
 
 const { MockReceivers, SECRET } = await import(

@@ -1,9 +1,9 @@
 /** Three notifiers under a clock that the test moves. Their requests reach no network. */
 
 import { silentLogger } from '@quorumsign/base';
-import type { Receiver } from '../../../home/src/receivers/services.js';
+import type { Receiver } from '../../../home/src/config/notify-entry.js';
+import type { Message } from '../../src/notify/formats.js';
 import type { Answer } from '../../src/notify/http.js';
-import type { Message } from '../../src/notify/message.js';
 import { Notifier } from '../../src/notify/notifier.js';
 import { type Report, reportSchema } from '../../src/notify/report.js';
 import type { Notice } from '../../src/notify/sightings.js';

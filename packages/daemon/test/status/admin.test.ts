@@ -2,9 +2,11 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { adminRequest, ConsoleError, type RunningServer } from '@quorumsign/net/http';
+import { adminRequest, type RunningServer } from '@quorumsign/net/http';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { unreachable } from '../../../net/src/http/admin-client.js';
 import { createAdminServer } from '../../src/admin/admin-server.js';
+import { adminRoutes } from '../../src/admin/routes.js';
 import { sampleStatus } from './sample-status.js';
 
 let directory: string;
@@ -41,7 +43,9 @@ async function serve(): Promise<void> {
     if (chainId !== 'one') throw new Error(`expected one, found ${chainId}`);
     jumps.push(height);
   };
-  running = await createAdminServer({ socketPath, status: sampleStatus, transferLeadership, reload, allowJump });
+  const cosigner = { transferLeadership, allowJump };
+  const routes = adminRoutes({ home: directory, cosigner, reloader: { reload }, shares: {} });
+  running = await createAdminServer({ socketPath, status: sampleStatus, routes });
 }
 
 describe('admin socket', () => {
@@ -51,8 +55,8 @@ describe('admin socket', () => {
   });
 
   it.each([-1, 0, 1_700_000_000_000])('tells a command that it was given at %d ms', async (givenMs) => {
-    const commands = { '/resume': async (_body, _gone, at) => ({ at }) };
-    running = await createAdminServer({ socketPath, status: sampleStatus, commands });
+    const routes = { '/resume': async (_body, _gone, at) => ({ at }) };
+    running = await createAdminServer({ socketPath, status: sampleStatus, routes });
     const answer = await adminRequest(socketPath, { method: 'POST', path: '/resume', body: {}, givenMs });
     expect(answer.body).toEqual({ at: givenMs });
   });
@@ -116,17 +120,18 @@ describe('admin socket', () => {
   });
 
   it('ADMIN_UNREACHABLE: there is no file, or the file is not a socket', async () => {
-    const expected = { detail: { code: 'ADMIN_UNREACHABLE', socketPath } };
+    const expected = { code: 'ADMIN_UNREACHABLE', message: expect.stringContaining(socketPath) };
     await expect(adminRequest(socketPath, { method: 'GET', path: '/status' })).rejects.toMatchObject(expected);
     await writeFile(socketPath, '');
     await expect(adminRequest(socketPath, { method: 'GET', path: '/status' })).rejects.toMatchObject(expected);
   });
 
   it('ADMIN_UNREACHABLE: without permission, advises to use another user, not to start the cosigner', () => {
-    const about = { code: 'ADMIN_UNREACHABLE', socketPath } as const;
-    const denied = new ConsoleError({ ...about, reason: 'no permission (EACCES)' });
+    const denied = unreachable(socketPath, Object.assign(new Error(), { code: 'EACCES' }));
     expect(denied.message).toMatch(/run this command as the user that the cosigner runs as$/);
-    expect(new ConsoleError({ ...about, reason: 'nothing there (ENOENT)' }).message).toMatch(/start it and wait/);
+    expect(unreachable(socketPath, Object.assign(new Error(), { code: 'ENOENT' })).message).toMatch(
+      /start it and wait/,
+    );
   });
 
   it.each([
@@ -141,7 +146,7 @@ describe('admin socket', () => {
     await new Promise<void>((resolve) => server.listen(socketPath, resolve));
     try {
       const request = { method: 'GET', path: '/status', timeoutMs: 1000 } as const;
-      await expect(adminRequest(socketPath, request)).rejects.toMatchObject({ detail: { code } });
+      await expect(adminRequest(socketPath, request)).rejects.toMatchObject({ code });
     } finally {
       await new Promise((resolve) => server.close(resolve));
     }
@@ -171,11 +176,8 @@ describe('admin socket', () => {
   it('LISTEN_FAILED: a path that is too long, or a socket that exists', async () => {
     const options = {
       status: sampleStatus,
-      transferLeadership: () => undefined,
-      reload: async () => [],
-      allowJump: async () => {},
     };
-    const expected = { detail: { code: 'LISTEN_FAILED' } };
+    const expected = { code: 'LISTEN_FAILED' };
     await expect(createAdminServer({ ...options, socketPath: join(directory, 'x'.repeat(108)) })).rejects.toMatchObject(
       expected,
     );

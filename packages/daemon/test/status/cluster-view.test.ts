@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { type Answered, viewCluster } from '../../src/status/cluster-view.js';
-import { type ConsoleStatus, renderStatus } from '../../src/status/status.js';
+import type { StatusJson } from '../../src/status/status-schema.js';
 import { sampleStatus } from './sample-status.js';
 
 const NODE = 'tcp://node:26659';
 
 /** What a cosigner says if it is connected with all others. */
-function told(cosigner: string, { height = 7n, serves = false, more = {} as Partial<ConsoleStatus> } = {}) {
+function told(cosigner: string, { height = 7n, serves = false, more = {} as Partial<StatusJson> } = {}) {
   const [chain] = sampleStatus().chains;
   if (chain === undefined) throw new Error('no chain');
   const nodes = [{ address: NODE, connected: serves, standby: !serves }];
   const peers = ['alpha', 'beta', 'gamma']
     .filter((name) => name !== cosigner)
     .map((name) => ({ name, connected: true, rttMs: 1 }));
-  const chains = [{ ...chain, mark: { height, round: 0, step: 'precommit' }, nodes }];
-  return renderStatus(sampleStatus({ cosigner, role: 'follower', peers, chains, warnings: [], findings: [], ...more }));
+  const chains = [{ ...chain, height: String(height), nodes }];
+  return sampleStatus({ cosigner, role: 'follower', peers, chains, warnings: [], findings: [], ...more });
 }
 
 const answer = (status: ReturnType<typeof told>): Answered => ({ name: status.cosigner, status });
@@ -25,7 +25,7 @@ describe('the view of the cluster', () => {
       answer(told('beta', { height: 10n, serves: true })),
       answer(told('gamma', { height: 8n })),
     ]);
-    expect(view.verdict).toMatchObject({ isFine: true, words: 'signs, with 3 of 3 cosigners' });
+    expect(view.headline).toMatchObject({ isFine: true, words: 'signs, with 3 of 3 cosigners' });
     expect(view.chains[0]?.signed?.height).toBe('10');
     expect(view.chains[0]?.nodes).toEqual([
       { name: NODE, isFine: true, words: 'served by beta (standby: alpha, gamma)' },
@@ -53,7 +53,7 @@ describe('the view of the cluster', () => {
       answer(told('beta')),
       { name: 'gamma' },
     ]);
-    expect(view.verdict.words).toBe('signs, with 2 of 3 cosigners. If one more is lost, it stops');
+    expect(view.headline.words).toBe('signs, with 2 of 3 cosigners. If one more is lost, it stops');
     expect(view.cosigners.at(-1)).toEqual({
       name: 'gamma',
       isFine: false,
@@ -62,8 +62,8 @@ describe('the view of the cluster', () => {
   });
 
   it('does not say that the cluster signs if the status has no findings', () => {
-    const { verdict } = viewCluster(told('alpha', { more: { findings: undefined } }), [answer(told('beta'))]);
-    expect(verdict).toMatchObject({ isFine: false, words: expect.stringContaining('a release before 0.4.0') });
+    const { headline } = viewCluster(told('alpha', { more: { findings: undefined } }), [answer(told('beta'))]);
+    expect(headline).toMatchObject({ isFine: false, words: expect.stringContaining('a release before 0.4.0') });
   });
 
   it('says how the key of a chain is made that has none', () => {
@@ -78,7 +78,7 @@ describe('the view of the cluster', () => {
       { name: 'beta', problem: 'no such question' },
       answer(told('gamma')),
     ]);
-    expect(view.verdict.isFine).toBe(true);
+    expect(view.headline.isFine).toBe(true);
     expect(view.cosigners[1]?.words).toBe('connected, but does not say how it is');
   });
 

@@ -2,7 +2,7 @@ import { parseListenAddress, type RunningServer } from '@quorumsign/net/http';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createHttpServer } from '../../src/status/http-server.js';
 import { createMetrics } from '../../src/status/metrics.js';
-import type { ConsoleStatus } from '../../src/status/status.js';
+import type { StatusJson } from '../../src/status/status-schema.js';
 import { sampleStatus } from './sample-status.js';
 
 let server: RunningServer | undefined;
@@ -12,7 +12,7 @@ afterEach(async () => {
   server = undefined;
 });
 
-async function serve(status: ConsoleStatus, metrics = createMetrics({ processMetrics: false })): Promise<string> {
+async function serve(status: StatusJson, metrics = createMetrics({ processMetrics: false })): Promise<string> {
   server = await createHttpServer({ listen: '127.0.0.1:0', status: () => status, others: async () => [], metrics });
   return `http://${server.address}`;
 }
@@ -105,7 +105,7 @@ describe('http server', () => {
       'quorumsign_safety_margin 0',
       'quorumsign_peer_connected{peer="beta"} 1',
       'quorumsign_peer_connected{peer="gamma"} 0',
-      'quorumsign_peer_rtt_seconds{peer="beta"} 0.0006123',
+      'quorumsign_peer_rtt_seconds{peer="beta"} 0.00061',
       'quorumsign_node_failures_total{chain="my-chain-1",node="tcp://127.0.0.1:26660",cause="refused"} 3',
       'quorumsign_node_failures_total{chain="my-chain-1",node="tcp://127.0.0.1:26660",cause="closed"} 1',
       'quorumsign_mark_height{chain="my-chain-1"} 9223372036854775807',
@@ -160,7 +160,7 @@ describe('http server', () => {
 
   it('answers 500 when the status fails, and keeps serving', async () => {
     const metrics = createMetrics({ processMetrics: false });
-    const status = (): ConsoleStatus => {
+    const status = (): StatusJson => {
       throw new Error('broken');
     };
     server = await createHttpServer({ listen: '127.0.0.1:0', status, others: async () => [], metrics });
@@ -175,7 +175,8 @@ describe('http server', () => {
     await expect(
       createHttpServer({ listen, status: sampleStatus, others: async () => [], metrics }),
     ).rejects.toMatchObject({
-      detail: { code: 'LISTEN_FAILED', address: listen },
+      code: 'LISTEN_FAILED',
+      message: expect.stringContaining(listen),
     });
   });
 

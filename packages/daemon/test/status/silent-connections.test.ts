@@ -55,9 +55,6 @@ describe(`${STRANGERS} strangers that`, () => {
     const server = await createAdminServer({
       socketPath,
       status: sampleStatus,
-      transferLeadership: () => undefined,
-      reload: async () => [],
-      allowJump: async () => {},
     });
     onTestFinished(async () => {
       await server.stop();

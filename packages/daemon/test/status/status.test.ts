@@ -1,12 +1,18 @@
 import { createHash } from 'node:crypto';
+import { silentLogger } from '@quorumsign/base';
+import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it } from 'vitest';
-import { renderStatus, validatorAddress } from '../../src/status/status.js';
+import { BlockTally } from '../../src/health/block-tally.js';
+import { RequestWatch } from '../../src/health/request-watch.js';
+import { SilenceWatch } from '../../src/health/silence-watch.js';
+import { ownChain } from '../../src/status/own-status.js';
+import { createReports } from '../../src/status/reports.js';
 import { renderStatusPage, SCRIPT_HASH } from '../../src/status/status-page.js';
-import { PUBLIC_KEY, sampleStatus } from './sample-status.js';
+import { OWN_CHAIN, PUBLIC_KEY, sampleStatus } from './sample-status.js';
 
 describe('status', () => {
   it('has exactly the names that scripts rely on', () => {
-    expect(renderStatus(sampleStatus())).toEqual({
+    expect(sampleStatus()).toEqual({
       cluster: 'my-validator',
       cosigner: 'alpha',
       epoch: 1,
@@ -41,8 +47,6 @@ describe('status', () => {
             },
           ],
           nonces: 64,
-          watched: false,
-          silence: null,
         },
       ],
       warnings: [{ kind: 'disk', text: 'the disk is nearly full' }],
@@ -50,21 +54,44 @@ describe('status', () => {
     });
   });
 
+  it('says of each chain whether it is watched, and has null for no silence', () => {
+    const [clock, now] = [{ nowMs: () => 0 }, () => new Date(0)];
+    const watch = new ManualChainWatch();
+    watch.showBlock('seen', 7n, 'signed');
+    const chains = ['blind', 'seen'].map((chainId) => ({ ...OWN_CHAIN, chainId }));
+    const { status } = createReports(sampleStatus(), {
+      cosigner: { status: () => ({ ...sampleStatus(), peers: [], chains }), oldShares: () => ({}) },
+      silence: new SilenceWatch([], { logger: silentLogger, clock, now }),
+      requests: new RequestWatch([], clock),
+      tally: new BlockTally(watch),
+      validators: { report: () => undefined },
+      health: { judge: (unjudged) => unjudged },
+      problems: { all: [] },
+      history: { recent: () => ({}), redisProblem: () => undefined },
+      backups: { status: () => undefined, warnings: () => [] },
+      notify: { problems: () => [] },
+      rotation: { heights: { warnings: [] } },
+      now,
+    });
+    expect(status().chains).toMatchObject([
+      { watched: false, silence: null, onChain: undefined },
+      { watched: true, silence: null, onChain: { height: '7' } },
+    ]);
+  });
+
   it('shows no leader and no mark as null', () => {
-    const chains = sampleStatus().chains.map((chain) => ({ ...chain, mark: undefined }));
-    const json = renderStatus(sampleStatus({ leader: undefined, chains }));
-    expect(json.leader).toBeNull();
-    expect(json.chains[0]).toMatchObject({ height: null, round: null, step: null });
+    expect(sampleStatus({ leader: undefined }).leader).toBeNull();
+    expect(ownChain({ ...OWN_CHAIN, mark: undefined })).toMatchObject({ height: null, round: null, step: null });
   });
 
   it("gives the validator's address as 40 upper-case hex digits", () => {
-    expect(validatorAddress(PUBLIC_KEY)).toBe('1DB2216C2FE45F96F46866DDD48E28DC79988F55');
+    expect(ownChain(OWN_CHAIN).address).toBe('1DB2216C2FE45F96F46866DDD48E28DC79988F55');
   });
 });
 
 describe('the page', () => {
   it('shows what each cosigner says, and who is away', () => {
-    const { peers, ...beta } = renderStatus(sampleStatus({ cosigner: 'beta', role: 'follower', peers: [] }));
+    const { peers, ...beta } = sampleStatus({ cosigner: 'beta', role: 'follower', peers: [] });
     const page = renderStatusPage(sampleStatus(), [
       { name: 'beta', status: beta },
       { name: 'gamma', problem: 'not connected' },

@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { messageOf } from '@quorumsign/base';
-import { checkCertificates } from '../checks/check-certificates.js';
+import { checkCertificates } from '../checks/connections.js';
 import { loadUsableConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
 import { listBackups } from './directory.js';

@@ -1,25 +1,25 @@
 /**
  * The content of a backup: a tar archive of the home's files, after `backup.json`, which says whose
- * they are. `age -d | tar -xp` gives the same home as a restore does.
+ * they are. `age -d | tar -xp` gives the same files as a restore does.
  *
  * Anybody who knows a public backup key can make an archive for it. So an archive is unpacked in
  * memory, and refused if it has anything that a backup would not have.
  */
 
 import { dirname } from 'node:path';
-import { assertKnownVersion, asUtf8, FORMATS, versionKey } from '@quorumsign/base';
+import { assertKnownVersion, asUtf8, FORMATS, Problem, versionKey } from '@quorumsign/base';
 import { packTar, unpackTar } from 'modern-tar';
 import { z } from 'zod';
 import type { BadChain } from '../bad-chains.js';
 import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
+import { jsonIn, renderJson } from '../files/json.js';
 import type { EpochName } from '../keystore/share-sets.js';
-import { FIRST_MANIFEST_VERSION } from '../migrate/backup-manifest.js';
+import { FIRST_MANIFEST_VERSION } from '../migrate/old-fields.js';
 import { type HomeFiles, IN_HOME, isBackupPath, MANIFEST_FILE, namedFiles } from './contents.js';
-import { BackupError } from './errors.js';
+import { knownRecordsIn, manifestPart } from './known-records.js';
 import { BACKUP_FILES_MAX, type Snapshot } from './snapshot.js';
-import { manifestPart, standingsIn } from './standings.js';
 
 /** Of the first header, where POSIX puts the word `ustar`. */
 const MAGIC_OFFSET = 257;
@@ -42,17 +42,17 @@ export interface Archive {
   /** The entries of `chains` that `config` lacks. Their key shares are among the files. */
   readonly invalid: readonly BadChain[];
   readonly files: HomeFiles;
-  readonly standings?: Snapshot['standings'];
+  readonly knownRecords?: Snapshot['knownRecords'];
 }
 
 /** @param home - absolute */
 export async function packArchive(
-  { epoch, files, standings = [] }: Pick<Snapshot, 'epoch' | 'files' | 'standings'>,
+  { epoch, files, knownRecords = [] }: Pick<Snapshot, 'epoch' | 'files' | 'knownRecords'>,
   home: string,
   now: Date,
 ): Promise<Uint8Array> {
   const manifest: z.input<typeof manifestSchema> = {
-    ...manifestPart(standings),
+    ...manifestPart(knownRecords),
     madeAt: now.toISOString(),
     home,
     epoch: { number: epoch.number, name: epoch.name },
@@ -69,7 +69,7 @@ export async function packArchive(
     .filter((name) => name !== '.')
     .map((name) => ({ header: { name: `${name}/`, type: 'directory' as const, size: 0, mode: 0o700, mtime: now } }));
   return await packTar([
-    file(MANIFEST_FILE, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)),
+    file(MANIFEST_FILE, Buffer.from(renderJson(manifest))),
     ...folders,
     ...[...files].map(([path, content]) => file(path, content)),
   ]);
@@ -81,31 +81,31 @@ export function isArchive(content: Uint8Array): boolean {
 
 /**
  * @param source - for messages
- * @throws BackupError `BACKUP_DAMAGED`, `NOT_A_BACKUP`; NewerFormatError; Problem `CONFIG`
+ * @throws Problem `BACKUP_DAMAGED`, `NOT_A_BACKUP`, `NEWER_RELEASE`, `CONFIG`
  */
 export async function unpackArchive(source: string, content: Uint8Array): Promise<Archive> {
-  const damaged = (problem: string) => new BackupError({ code: 'BACKUP_DAMAGED', source, problem });
-  if (!isArchive(content)) throw new BackupError({ code: 'NOT_A_BACKUP', source });
+  if (!isArchive(content)) throw notABackup(source);
   const entries = await unpackTar(content, { strict: true }).catch(() => {
-    throw damaged('its archive is cut off or changed');
+    throw damaged(source, 'its archive is cut off or changed');
   });
   const described = entries.find(({ header }) => header.name === MANIFEST_FILE);
-  if (described?.data === undefined) throw new BackupError({ code: 'NOT_A_BACKUP', source });
-  const found = parseJson(described.data);
+  if (described?.data === undefined) throw notABackup(source);
+  const found = jsonIn(String(Buffer.from(described.data)));
   assertKnownVersion('backup', versionKey(found), source);
   const manifest = manifestSchema.safeParse(found).data;
-  const standings = standingsIn(found);
-  if (manifest === undefined || standings === undefined) throw damaged(`its ${MANIFEST_FILE} cannot be read`);
+  const knownRecords = knownRecordsIn(found);
+  if (manifest === undefined || knownRecords === undefined)
+    throw damaged(source, `its ${MANIFEST_FILE} cannot be read`);
   const files = new Map<string, Uint8Array>();
   for (const entry of entries) {
     const { type, name } = entry.header;
     // A restore makes the folders that the files need, and no others.
     if (entry === described || type === 'directory') continue;
-    if (type !== 'file' || files.has(name) || !manifest.files.includes(name)) throw damaged(foreign(name));
+    if (type !== 'file' || files.has(name) || !manifest.files.includes(name)) throw damaged(source, foreign(name));
     files.set(name, entry.data ?? new Uint8Array());
   }
   const missing = [IN_HOME.config, ...manifest.files].find((path) => !files.has(path));
-  if (missing !== undefined) throw damaged(`${missing} is missing in it`);
+  if (missing !== undefined) throw damaged(source, `${missing} is missing in it`);
   // As the snapshot has read it, so that both agree on the files that it names.
   const { config, bad } = parseUsableConfig(
     String(asUtf8(Buffer.from(files.get(IN_HOME.config) ?? []))),
@@ -114,7 +114,7 @@ export async function unpackArchive(source: string, content: Uint8Array): Promis
   );
   const { inside } = namedFiles(manifest.home, config);
   const stray = [...files.keys()].find((path) => !isBackupPath(path, inside));
-  if (stray !== undefined) throw damaged(foreign(stray));
+  if (stray !== undefined) throw damaged(source, foreign(stray));
   return {
     madeAt: manifest.madeAt,
     home: manifest.home,
@@ -122,7 +122,7 @@ export async function unpackArchive(source: string, content: Uint8Array): Promis
     config,
     invalid: bad.all,
     files,
-    standings,
+    knownRecords,
   };
 }
 
@@ -130,10 +130,10 @@ function foreign(name: string): string {
   return `it holds ${JSON.stringify(name.slice(0, 200))}, which Quorumsign never puts there`;
 }
 
-function parseJson(content: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(content).toString('utf8'));
-  } catch {
-    return undefined; // The caller reports it.
-  }
+export function damaged(source: string, problem: string): Problem {
+  return new Problem('BACKUP_DAMAGED', `${source} is damaged: ${problem}`);
+}
+
+export function notABackup(source: string): Problem {
+  return new Problem('NOT_A_BACKUP', `${source} was not made by quorumsign backup`);
 }

@@ -3,12 +3,12 @@
 import { mkdir } from 'node:fs/promises';
 import { usageError } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
-import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { assertNotRootIn } from '../checks/permissions.js';
 import type { ConfiguredHome, HomeContext, Warn } from '../context.js';
 import type { Seal } from '../keystore/sealed-file.js';
-import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
+import { findPassphrase, passphraseCommandOf } from '../passphrase/find.js';
 import { assertNotRetired } from '../retired.js';
-import { readCurrentEpoch } from '../shares/current-epoch.js';
+import { readCurrentEpoch } from '../shares-in-use/current-epoch.js';
 import { ONLY_PASSPHRASE } from './advice.js';
 import { isOfEpoch } from './contents.js';
 import { isOpenedBy, sendBackup, writeBackup } from './create.js';
@@ -34,7 +34,7 @@ export interface BackupResult {
   readonly incomplete: string | undefined;
 }
 
-/** @throws Problem `USAGE`, `FILE`, `HOME`, `RETIRED`; KeystoreError */
+/** @throws Problem `USAGE`, `FILE`, `HOME`, `RETIRED`, `key` */
 export async function backUpHome(context: HomeContext, request: BackupRequest): Promise<BackupResult> {
   const { home, config } = request;
   await assertNotRootIn(home);
@@ -60,7 +60,7 @@ export async function backUpHome(context: HomeContext, request: BackupRequest): 
       ({ path, problem }) => `shares/${path} is damaged in the home, and so in the backup: ${problem}`,
     ),
     ...(made.unrecorded === undefined ? [] : [made.unrecorded]),
-    ...(snapshot.standings === undefined
+    ...(snapshot.knownRecords === undefined
       ? ['The store cannot be read, so the backup has no reset numbers and no holds']
       : []),
     ...otherEpochs.map((number) => `The home has key shares of epoch ${number} too, and so has the backup`),

@@ -61,7 +61,7 @@ export async function isOpenedBy(
   return checked.every(({ verdict }) => verdict === 'damaged');
 }
 
-/** @throws Problem `FILE`, `USAGE`, `HOME`; KeystoreError; NewerFormatError */
+/** @throws Problem `FILE`, `USAGE`, `HOME`, `key`, `NEWER_RELEASE` */
 export async function writeBackup(options: BackupOptions, given: string): Promise<MadeBackup> {
   const directory = resolve(given);
   const stored = await listBackups(directory);
@@ -84,7 +84,7 @@ export async function writeBackup(options: BackupOptions, given: string): Promis
 /**
  * Hands a backup over as text. It counts as soon as `send` has succeeded.
  *
- * @throws Problem `USAGE`, `HOME`; KeystoreError; NewerFormatError; what `send` throws
+ * @throws Problem `USAGE`, `HOME`, `key`, `NEWER_RELEASE`; what `send` throws
  */
 export async function sendBackup(options: BackupOptions, send: (text: string) => Promise<void>): Promise<MadeBackup> {
   const { lacking, damaged } = await check(options);
@@ -134,7 +134,7 @@ async function check(options: BackupOptions): Promise<{ lacking: CheckedShare[];
   const lacking = current.filter(({ verdict }) => verdict === 'damaged' || (verdict === 'locked' && shouldOpen));
   if (lacking.length === current.length) {
     const why = lacking[0]?.problem ?? 'the key of the home does not open it';
-    throw new Problem({ code: 'HOME', problem: damagedText(lacking, `no backup was made (${why})`) });
+    throw new Problem('HOME', damagedText(lacking, `no backup was made (${why})`));
   }
   return { lacking, damaged: checked.filter((share) => share.verdict === 'damaged' && !current.includes(share)) };
 }

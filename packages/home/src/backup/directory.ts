@@ -10,9 +10,9 @@
 import { createHash } from 'node:crypto';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { Problem, readInput } from '@quorumsign/base';
-import { KeystoreError } from '../keystore/errors.js';
-import { replacePrivateFile } from '../keystore/private-file.js';
+import { errnoOf, isProblem, type Problem, readInput } from '@quorumsign/base';
+import { replacePrivateFile } from '../files/private-file.js';
+import { badFile } from '../files/problems.js';
 import { BACKUP_BYTES_MAX } from './snapshot.js';
 
 const NAME =
@@ -91,7 +91,7 @@ export async function storeBackup(directory: string, name: BackupName, bytes: Ui
     // By a rename, because USB sticks and some network disks have no hard links.
     await replacePrivateFile(file, bytes);
   } catch (error) {
-    throw error instanceof Problem ? error : diskError(directory, error instanceof KeystoreError ? error.cause : error);
+    throw isProblem(error, 'command') ? error : diskError(directory, isProblem(error, 'key') ? error.cause : error);
   }
   return file;
 }
@@ -112,7 +112,7 @@ const DISK_PROBLEMS: Readonly<Record<string, string>> = {
 };
 
 function diskError(directory: string, cause: unknown): Problem {
-  const errno = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause);
+  const errno = errnoOf(cause) ?? String(cause);
   const problem = DISK_PROBLEMS[errno] ?? `This directory for backups cannot be used (${errno}). Check its disk`;
-  return new Problem({ code: 'FILE', path: directory, problem }, { cause });
+  return badFile(directory, problem, cause);
 }

@@ -5,15 +5,16 @@
 
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/base';
+import { FORMATS } from '@quorumsign/base';
 import { z } from 'zod';
 import type { Config } from '../config/schema.js';
+import { renderJson } from '../files/json.js';
+import { replacePrivateFile } from '../files/private-file.js';
+import { readOwnJson } from '../files/text-file.js';
 import { homePaths } from '../home-paths.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
-import { replacePrivateFile } from '../keystore/private-file.js';
 import type { CopiedShare } from '../keystore/share-copy.js';
 import type { EpochName } from '../keystore/share-sets.js';
-import { readTextFile } from '../text-file.js';
 import { isOfEpoch } from './contents.js';
 import { parseBackupName, readIfWhole } from './directory.js';
 
@@ -40,7 +41,7 @@ export function isBackupRequired({ backup }: Config): boolean {
 /**
  * Where the cosigner makes backups by itself, only those in that directory count.
  *
- * @throws KeystoreError; NewerFormatError
+ * @throws Problem `key`, `NEWER_RELEASE`
  */
 export async function recordBackup(
   home: string,
@@ -59,7 +60,7 @@ export async function recordBackup(
     lacks: made.lacks,
   };
   if (JSON.stringify(await readRecord(home)) === JSON.stringify(record)) return;
-  await replacePrivateFile(homePaths(home).lastBackup, `${JSON.stringify(record, undefined, 2)}\n`);
+  await replacePrivateFile(homePaths(home).lastBackup, renderJson(record));
 }
 
 /** Those of a backup's shares that did not count. @returns undefined if the record is not of this file */
@@ -85,7 +86,7 @@ export function stampOfBackupRecord(home: string): Promise<string> {
  * Whether the last backup has every chain and every share of this epoch, and can still be opened.
  *
  * @returns undefined if the epoch has no shares
- * @throws KeystoreError; NewerFormatError
+ * @throws Problem `key`, `NEWER_RELEASE`
  */
 export async function hasBackupOf(home: string, config: Config, epoch: EpochName): Promise<boolean | undefined> {
   const shares = (await listDiskShares(homePaths(home).shares)).filter((share) => isOfEpoch(share, epoch));
@@ -101,7 +102,7 @@ export async function hasBackupOf(home: string, config: Config, epoch: EpochName
   return stored !== undefined && (await readIfWhole(stored)) !== undefined;
 }
 
-/** Whether there is a last backup, and no backup key opens it. @throws NewerFormatError */
+/** Whether there is a last backup, and no backup key opens it. @throws Problem `NEWER_RELEASE` */
 export async function lastBackupNeedsPassphrase(home: string): Promise<boolean> {
   return (await readRecord(home))?.recipients.length === 0;
 }
@@ -117,9 +118,6 @@ function shareName({ epoch, chainId, address }: Share): string {
 /** A missing or damaged record says that there is no backup. The next backup replaces it. */
 async function readRecord(home: string): Promise<BackupRecord | undefined> {
   const path = homePaths(home).lastBackup;
-  const found: unknown = await readTextFile(path, FILE_BYTES_MAX)
-    .then(JSON.parse)
-    .catch(() => undefined);
-  assertKnownVersion('lastBackup', versionKey(found), path);
+  const found = await readOwnJson('lastBackup', path, FILE_BYTES_MAX);
   return recordSchema.safeParse(found).data;
 }

@@ -8,27 +8,30 @@
  * Anybody who knows the public backup key can make a backup. So `keys.passphraseCommand` is left out.
  */
 
-import { lstat, readdir, readFile, rename } from 'node:fs/promises';
+import { lstat, readFile, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { asUtf8, Problem, refusedUnchanged } from '@quorumsign/base';
-import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { asUtf8, refusedUnchanged } from '@quorumsign/base';
+import { assertNotRootIn } from '../checks/permissions.js';
 import { loadUsableConfig } from '../config/load-config.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
-import { homePaths } from '../home-paths.js';
-import type { HomeKey } from '../keystore/home-key.js';
+import { GIT_IGNORE, keepOutOfGit } from '../files/git-ignore.js';
+import { renderJson } from '../files/json.js';
 import {
   makePrivateFolder,
   removePrivate,
   replacePrivateFile,
   syncFolder,
   writePrivateFile,
-} from '../keystore/private-file.js';
+} from '../files/private-file.js';
+import { badFile } from '../files/problems.js';
+import { fileProblem, namesIn } from '../files/text-file.js';
+import { homePaths } from '../home-paths.js';
+import type { HomeKey } from '../keystore/home-key.js';
 import { replaceHomeKey } from '../keystore/rotate-passphrase.js';
 import { assertNotRetired } from '../retired.js';
-import { fileProblem } from '../text-file.js';
 import type { Archive } from './archive.js';
 import { IN_HOME, isStoreName, MANIFEST_FILE, shareCopyOf } from './contents.js';
-import { manifestPart } from './standings.js';
+import { manifestPart } from './known-records.js';
 
 /** A new passphrase for encrypted shares, in place of a lost one. */
 export interface Relock {
@@ -57,16 +60,19 @@ export async function assertRestorable(home: string): Promise<void> {
 
 /**
  * @returns the files that the home had with another content. They are kept
- * @throws Problem `REFUSED`, `RETIRED`, `USAGE`, `FILE`, `CONFIG`; KeystoreError
+ * @throws Problem `REFUSED`, `RETIRED`, `USAGE`, `FILE`, `CONFIG`, `key`
  */
 export async function restoreBackup(home: string, backup: Archive, relock?: Relock): Promise<string[]> {
   await assertRestorable(home);
   await assertSameCosigner(home, backup);
   const others = [...backup.files].filter(([path]) => !path.startsWith(`${IN_HOME.shares}/`));
-  for (const path of [IN_HOME.shares, MANIFEST_FILE, ...others.map(([each]) => each)]) await assertNoLink(home, path);
+  for (const path of [IN_HOME.shares, MANIFEST_FILE, GIT_IGNORE, ...others.map(([each]) => each)])
+    await assertNoLink(home, path);
   await makePrivateFolder(home).catch((cause: unknown) => {
-    throw new Problem({ code: 'FILE', path: home, problem: `It cannot be made: ${fileProblem(cause)}` }, { cause });
+    throw badFile(home, `It cannot be made: ${fileProblem(cause)}`, cause);
   });
+  // A store is no secret, but a checkout must never bring an old one back.
+  await keepOutOfGit(home, [...[...backup.files.keys()].map((path) => path.replace(/\/.*/, '')), IN_HOME.store]);
   const { shares } = homePaths(home);
   const building = `${shares}.restoring.tmp`;
   const kept: string[] = [];
@@ -81,15 +87,12 @@ export async function restoreBackup(home: string, backup: Archive, relock?: Relo
       if (there === undefined) await writePrivateFile(join(home, path), restored);
       else if (!there.equals(content) && !there.equals(restored)) kept.push(path);
     }
-    if (backup.standings?.length)
-      await replacePrivateFile(
-        join(home, MANIFEST_FILE),
-        `${JSON.stringify(manifestPart(backup.standings), undefined, 2)}\n`,
-      );
+    if (backup.knownRecords?.length)
+      await replacePrivateFile(join(home, MANIFEST_FILE), renderJson(manifestPart(backup.knownRecords)));
     await syncFolder(building);
     // This takes the place of an empty directory, and of no other.
     await rename(building, shares).catch((cause: unknown) => {
-      throw new Problem({ code: 'FILE', path: shares, problem: `It cannot be made: ${fileProblem(cause)}` }, { cause });
+      throw badFile(shares, `It cannot be made: ${fileProblem(cause)}`, cause);
     });
   } finally {
     // It syncs the home too.
@@ -122,11 +125,4 @@ async function assertNoLink(home: string, path: string): Promise<void> {
     if ((await lstat(each).catch(() => undefined))?.isSymbolicLink() === true)
       throw refusedUnchanged(`${each} is a symbolic link. Restore into a new directory with --home DIR`);
   }
-}
-
-async function namesIn(folder: string): Promise<string[]> {
-  return await readdir(folder).catch((cause: unknown): string[] => {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return [];
-    throw new Problem({ code: 'FILE', path: folder, problem: `It cannot be read: ${fileProblem(cause)}` }, { cause });
-  });
 }

@@ -10,19 +10,19 @@ import { createHash } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { asUtf8, Problem, readInput } from '@quorumsign/base';
-import { type ChainStanding, KEYS_MAX } from '@quorumsign/core';
+import { asUtf8, errnoOf, isMissing, isProblem, type Problem, readInput, refused } from '@quorumsign/base';
+import { KEYS_MAX, type KnownRecord } from '@quorumsign/core';
 import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
-import { KeystoreError } from '../keystore/errors.js';
-import { KEY_FILE_BYTES_MAX } from '../keystore/private-file.js';
+import { KEY_FILE_BYTES_MAX } from '../files/private-file.js';
+import { badFile } from '../files/problems.js';
+import { fileProblem } from '../files/text-file.js';
 import { type CopiedShare, listCopiedShares } from '../keystore/share-copy.js';
 import type { EpochName } from '../keystore/share-sets.js';
 import { staleFileSources } from '../keystore/stale-keys.js';
-import { fileProblem } from '../text-file.js';
 import { type HomeFiles, IN_HOME, isBackupPath, isOfEpoch, namedFiles, shareCopyOf } from './contents.js';
-import { manifestPart, readStandings } from './standings.js';
+import { manifestPart, readKnownRecords } from './known-records.js';
 
 /** Two files for each key in six epochs, its sealed seed, and four for its nodes. A file has a few kB. */
 export const BACKUP_FILES_MAX: number = KEYS_MAX * (2 * 6 + 1 + 4);
@@ -39,24 +39,24 @@ export interface Snapshot {
   readonly otherEpochs: readonly number[];
   readonly files: HomeFiles;
   readonly shares: readonly CopiedShare[];
-  /** SHA-256 of the epoch, all files and the standings, hexadecimal. */
+  /** SHA-256 of the epoch, all files and the known records, hexadecimal. */
   readonly digest: string;
   /** Files that the configuration names, and that are not among `files`. */
   readonly leftOut: readonly string[];
   /** The chains with an invalid entry. `config` does not have them, so the files that they name are not known. */
   readonly invalidChains?: readonly string[];
   /** The reset numbers and holds; undefined: the store cannot be read. */
-  readonly standings?: readonly ChainStanding[] | undefined;
+  readonly knownRecords?: readonly KnownRecord[] | undefined;
 }
 
 /**
  * @param currentEpoch - undefined: the cosigner is in none yet
- * @throws Problem `FILE`, `CONFIG`, `REFUSED`; NewerFormatError
+ * @throws Problem `FILE`, `CONFIG`, `REFUSED`, `NEWER_RELEASE`
  */
 export async function takeSnapshot(
   home: string,
   currentEpoch: () => Promise<EpochName | undefined>,
-  standingsOf: typeof readStandings = readStandings,
+  knownRecordsOf: typeof readKnownRecords = readKnownRecords,
 ): Promise<Snapshot> {
   let last: Snapshot | undefined;
   for (let reading = 0; reading < READINGS_MAX; reading++) {
@@ -65,21 +65,21 @@ export async function takeSnapshot(
     const next = await readOnce(home, epoch);
     if (next.digest === last?.digest) {
       if (!next.shares.some((share) => isOfEpoch(share, epoch))) throw nothingToBackUp();
-      return withStandings(next, await standingsOf(home, next.config));
+      return withKnownRecords(next, await knownRecordsOf(home, next.config));
     }
     if (last !== undefined) await sleep(PAUSE_MS);
     last = next;
   }
   const problem = `The files of ${home} keep changing, so no backup was made. Try again in a moment`;
-  throw new Problem({ code: 'REFUSED', problem });
+  throw refused(problem);
 }
 
-function withStandings(snapshot: Snapshot, standings: Snapshot['standings']): Snapshot {
-  if (!standings?.length) return { ...snapshot, standings };
+function withKnownRecords(snapshot: Snapshot, knownRecords: Snapshot['knownRecords']): Snapshot {
+  if (!knownRecords?.length) return { ...snapshot, knownRecords };
   const hash = createHash('sha256')
     .update(snapshot.digest)
-    .update(JSON.stringify(manifestPart(standings)));
-  return { ...snapshot, standings, digest: hash.digest('hex') };
+    .update(JSON.stringify(manifestPart(knownRecords)));
+  return { ...snapshot, knownRecords, digest: hash.digest('hex') };
 }
 
 async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
@@ -122,7 +122,7 @@ async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
 async function sourcesIn(home: string): Promise<Map<string, string | undefined>> {
   return await staleFileSources(join(home, IN_HOME.shares)).catch((error: unknown) => {
     // An epoch has just ended, so the next reading differs.
-    if (error instanceof KeystoreError && error.detail.code === 'KEY_FILE_MISSING') return new Map();
+    if (isProblem(error, 'KEY_FILE_MISSING')) return new Map();
     throw error;
   });
 }
@@ -149,23 +149,19 @@ async function readIfThere(file: string): Promise<Buffer | undefined> {
   const content = await readInput(file, KEY_FILE_BYTES_MAX).catch((error: unknown) => orGone(file, error));
   if (content === undefined || content.length <= KEY_FILE_BYTES_MAX) return content;
   const problem = 'This file is too large for a key or a certificate, so no backup was made. Move it out of the home';
-  throw new Problem({ code: 'FILE', path: file, problem });
+  throw badFile(file, problem);
 }
 
 function orGone(path: string, error: unknown): undefined {
-  if (error instanceof Error && 'code' in error && ['ENOENT', 'ENOTDIR'].includes(String(error.code))) return undefined;
-  const problem = `It cannot be read, so no backup was made: ${fileProblem(error)}`;
-  throw new Problem({ code: 'FILE', path, problem }, { cause: error });
+  if (isMissing(error) || errnoOf(error) === 'ENOTDIR') return undefined;
+  throw badFile(path, `It cannot be read, so no backup was made: ${fileProblem(error)}`, error);
 }
 
 function nothingToBackUp(): Problem {
-  return new Problem({
-    code: 'REFUSED',
-    problem: 'This cosigner has no key share in use, so there is nothing to back up',
-  });
+  return refused('This cosigner has no key share in use, so there is nothing to back up');
 }
 
 function tooMuch(home: string): Problem {
   const problem = `shares/ and tls/ of ${home} hold too much for a backup. Move everything out of them that is no key or certificate`;
-  return new Problem({ code: 'REFUSED', problem });
+  return refused(problem);
 }

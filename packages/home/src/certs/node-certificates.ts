@@ -11,11 +11,11 @@ import {
   type NodeCertificateRole,
 } from '@quorumsign/net/pki';
 import type { HomeContext } from '../context.js';
-import { readSavedFile } from '../keystore/private-file.js';
-import { readTextFile } from '../text-file.js';
-import { assertFree } from './assert-free.js';
+import { readSavedFile } from '../files/private-file.js';
+import { readTextFile } from '../files/text-file.js';
 import {
   AUTHORITY_FILES,
+  assertFree,
   type CertificateFacts,
   type CertificateFiles,
   factsOf,
@@ -30,7 +30,7 @@ export interface NodeCaRequest {
   readonly years: number | undefined;
 }
 
-/** @throws Problem `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
+/** @throws Problem `WOULD_OVERWRITE`, `FILE`, `key`, `certificate` */
 export async function createNodeCa(
   context: Pick<HomeContext, 'now'>,
   request: NodeCaRequest,
@@ -63,7 +63,7 @@ export interface IssueRequest {
 
 /**
  * @returns `authority` is the path of the authority's certificate
- * @throws Problem `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError
+ * @throws Problem `USAGE`, `WOULD_OVERWRITE`, `FILE`, `key`, `certificate`
  */
 export async function issueForNodes(
   context: Pick<HomeContext, 'now'>,

@@ -14,7 +14,7 @@
  */
 
 import { dirname, join, resolve } from 'node:path';
-import { usageError } from '@quorumsign/base';
+import { Problem, usageError } from '@quorumsign/base';
 import {
   type CertificateWithKey,
   type CosignerIdentity,
@@ -22,21 +22,20 @@ import {
   describeParsedCertificate,
   isIssuedBy,
   issueCosignerCertificate,
-  PkiError,
   readNodeCertificates,
 } from '@quorumsign/net/pki';
-import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { assertNotRootIn } from '../checks/permissions.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
+import { readSavedFile } from '../files/private-file.js';
 import { homePaths } from '../home-paths.js';
 import type { OfflinePassphrase } from '../keystore/offline-key.js';
-import { readSavedFile } from '../keystore/private-file.js';
-import { assertFree } from './assert-free.js';
-import { readClusterAuthority } from './cluster-authority.js';
 import {
+  assertFree,
   type CertificateFacts,
   type CertificateFiles,
   factsOf,
   readChain,
+  readClusterAuthority,
   readPemText,
   writeCertificate,
 } from './pem-files.js';
@@ -69,7 +68,7 @@ export interface InstalledCertificate extends CertificateFacts {
   readonly expiresSoonAt: Date | undefined;
 }
 
-/** @throws Problem `FILE`, `AUTHORITY_KEY_MISSING`; PkiError, KeystoreError */
+/** @throws Problem `FILE`, `AUTHORITY_KEY_MISSING`, `certificate`, `key` */
 export async function renewInHome(
   context: Pick<HomeContext, 'now'>,
   { home, config, ca, days, offlinePassphrase }: RenewInHomeRequest,
@@ -86,7 +85,7 @@ export async function renewInHome(
   return await installCertificate(home, { made, cluster, cosigner, source: 'the new' }, context);
 }
 
-/** @throws Problem `USAGE`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError, KeystoreError */
+/** @throws Problem `USAGE`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`, `certificate`, `key` */
 export async function renewInto(
   context: Pick<HomeContext, 'now'>,
   { ca, certificate, out, days, offlinePassphrase }: RenewIntoRequest,
@@ -95,7 +94,11 @@ export async function renewInto(
   if (old === undefined) throw usageError(`--certificate: there is no certificate in ${certificate}`);
   const { identity, subjectAltNames } = describeParsedCertificate(old);
   if (identity === undefined)
-    throw new PkiError({ code: 'SAN', what: certificate, found: subjectAltNames.join(', ') || 'none' });
+    throw new Problem(
+      'SAN',
+      `expected exactly one URI quorumsign://CLUSTER/NAME among the subject alternative names, found ${subjectAltNames.join(', ') || 'none'}`,
+      { place: certificate },
+    );
   const authority = await readClusterAuthority(
     ca,
     `give --ca the directory that cluster create wrote as ca/`,
@@ -104,11 +107,11 @@ export async function renewInto(
   const [issuer] = readNodeCertificates(join(ca, 'ca.pem'), authority.certificatePem);
   // This authority must have issued the old certificate, too.
   if (issuer === undefined || !isIssuedBy(old, issuer))
-    throw new PkiError({
-      code: 'CHAIN',
-      what: certificate,
-      reason: `a certificate issued by "${old.issuer}" with another key than that in ${join(ca, 'ca.pem')}`,
-    });
+    throw new Problem(
+      'CHAIN',
+      `this is a certificate issued by "${old.issuer}" with another key than that in ${join(ca, 'ca.pem')}, not a certificate from the cluster's CA`,
+      { place: certificate },
+    );
   const files = { certificate: join(resolve(out), 'cert.pem'), key: join(resolve(out), 'key.pem') };
   await assertFree([files.certificate, files.key]);
   const made = await issue({ authority, ...identity, days }, context);
@@ -116,7 +119,7 @@ export async function renewInto(
   return { identity, files, ...factsOf(made) };
 }
 
-/** `from` is a folder that `renewInto` has written. @throws Problem `FILE`; PkiError, KeystoreError */
+/** `from` is a folder that `renewInto` has written. @throws Problem `FILE`, `certificate`, `key` */
 export async function installRenewed(
   context: Pick<HomeContext, 'now'>,
   { home, config, from }: ConfiguredHome & { readonly from: string },
@@ -135,7 +138,7 @@ interface Install extends CosignerIdentity {
   readonly source: string;
 }
 
-/** Checks the pair against the home's CA first. @throws Problem; PkiError, KeystoreError */
+/** Checks the pair against the home's CA first. @throws Problem; Problem `certificate`, `key` */
 export async function installCertificate(
   home: string,
   { made, cluster, cosigner, source }: Install,
@@ -158,7 +161,7 @@ export async function installCertificate(
 }
 
 /**
- * @throws PkiError `CLUSTER`, `NAME_UNKNOWN` if the file belongs to another home. A file that is
+ * @throws Problem `CLUSTER`, `NAME_UNKNOWN` if the file belongs to another home. A file that is
  *   missing, broken, or for no cosigner is simply replaced
  */
 async function assertOwnCertificate(file: string, expected: CosignerIdentity): Promise<void> {
@@ -167,9 +170,9 @@ async function assertOwnCertificate(file: string, expected: CosignerIdentity): P
   if (identity === undefined) return;
   const { cluster, cosigner } = identity;
   if (cluster !== expected.cluster)
-    throw new PkiError({ code: 'CLUSTER', what: file, expected: expected.cluster, found: cluster });
+    throw new Problem('CLUSTER', `it is of cluster "${cluster}", not of "${expected.cluster}"`, { place: file });
   if (cosigner !== expected.cosigner)
-    throw new PkiError({ code: 'NAME_UNKNOWN', what: file, expected: [expected.cosigner], found: cosigner });
+    throw new Problem('NAME_UNKNOWN', `it names "${cosigner}", not "${expected.cosigner}"`, { place: file });
 }
 
 async function issue(

@@ -11,14 +11,14 @@
  */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { link, open, readFile, rename, rm, stat } from 'node:fs/promises';
+import { link, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Problem } from '@quorumsign/base';
+import { errnoOf, isProblem, refused } from '@quorumsign/base';
 import type { CertificateWithKey } from '@quorumsign/net/pki';
-import { writePrivateFile } from '../keystore/private-file.js';
-import { StoreError } from '../store/errors.js';
+import { isThere, syncFolder, writePrivateFile } from '../files/private-file.js';
+import { badFile } from '../files/problems.js';
+import { fileProblem } from '../files/text-file.js';
 import { whileLocked } from '../store/node-lock.js';
-import { fileProblem } from '../text-file.js';
 
 export interface ReplacedTlsFiles {
   readonly certificate: string;
@@ -27,19 +27,19 @@ export interface ReplacedTlsFiles {
   readonly backups: readonly string[];
 }
 
-/** @throws Problem `FILE`, `REFUSED`; KeystoreError */
+/** @throws Problem `FILE`, `REFUSED`, `key` */
 export async function replaceTlsFiles(folder: string, made: CertificateWithKey): Promise<ReplacedTlsFiles> {
   try {
     // Two runs at once could leave the key of one beside the certificate of the other.
     return await whileLocked(folder, () => replace(folder, made));
   } catch (error) {
-    if (error instanceof StoreError && error.detail.code === 'STORE_LOCKED') {
+    if (isProblem(error, 'STORE_LOCKED')) {
       const problem = `another command is replacing the certificate in ${folder}. This one has changed nothing`;
-      throw new Problem({ code: 'REFUSED', problem });
+      throw refused(problem);
     }
-    const cause = error instanceof StoreError && error.detail.code !== 'STORE_PLATFORM' ? error.cause : error;
-    if (!(cause instanceof Error && 'code' in cause)) throw error;
-    throw new Problem({ code: 'FILE', path: folder, problem: fileProblem(cause) }, { cause });
+    const cause = isProblem(error, 'store') && error.code !== 'STORE_PLATFORM' ? error.cause : error;
+    if (errnoOf(cause) === undefined) throw error;
+    throw badFile(folder, fileProblem(cause), cause);
   }
 }
 
@@ -79,23 +79,8 @@ async function stage(file: string, content: string): Promise<void> {
 
 async function keepOld(file: string): Promise<string[]> {
   const old = `${file}.old`;
-  const there = await stat(file).catch(absent);
-  if (there === undefined) return [];
+  if (!(await isThere(file))) return [];
   await rm(old, { force: true });
   await link(file, old);
   return [old];
-}
-
-function absent(error: unknown): undefined {
-  if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-  throw error;
-}
-
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }

@@ -6,8 +6,8 @@
 
 import { safetyMargin } from '@quorumsign/core';
 import { parseListenAddress } from '@quorumsign/net/http';
+import { isSameSocket } from './addresses.js';
 import { nodeLabel } from './node-entry.js';
-import { isSameSocket } from './same-socket.js';
 import type { Config } from './schema.js';
 
 /** A problem, and its place in the document. */

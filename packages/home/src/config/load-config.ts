@@ -2,10 +2,11 @@
 
 import { readdir } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { rethrow } from '../assert-home.js';
+import { isMissing } from '@quorumsign/base';
+import { readTextFile } from '../files/text-file.js';
 import { homePaths } from '../home-paths.js';
 import { chainFileName } from '../keystore/share-files.js';
-import { readTextFile } from '../text-file.js';
+import { noHome } from './assert-home.js';
 import type { HasShare } from './check-config.js';
 import {
   CONFIG_BYTES_MAX,
@@ -38,8 +39,8 @@ async function hasShareIn(home: string): Promise<HasShare> {
   return hasShareAmong(await readdir(homePaths(home).shares, { recursive: true }).catch(() => []));
 }
 
-function readConfigText(home: string): Promise<string> {
-  return readTextFile(homePaths(home).config, CONFIG_BYTES_MAX, COPY_THE_CONFIG).catch((error: unknown) =>
-    rethrow(error, home),
-  );
+async function readConfigText(home: string): Promise<string> {
+  return await readTextFile(homePaths(home).config, CONFIG_BYTES_MAX, COPY_THE_CONFIG).catch(async (error: Error) => {
+    throw isMissing(error.cause) ? await noHome(home, error) : error;
+  });
 }

@@ -3,14 +3,15 @@
  * `tls`, the node dials this cosigner over gRPC. File paths are relative to the home.
  */
 
+import { resolve } from 'node:path';
 import { messageOf } from '@quorumsign/base';
 import { parseListenAddress } from '@quorumsign/net/http';
 import { parseFingerprint, parseSubjectAltName } from '@quorumsign/net/pki';
-import { parseNodeAddress } from '@quorumsign/privval';
+import { type NodeServerTls, parseNodeAddress } from '@quorumsign/privval';
 import { z } from 'zod';
-import { dialProblem } from './wildcard-host.js';
+import { dialProblem } from './addresses.js';
 
-export const TLS_MODES = ['none', 'one-way', 'mutual'] as const;
+const TLS_MODES = ['none', 'one-way', 'mutual'] as const;
 export type TlsMode = (typeof TLS_MODES)[number];
 
 /**
@@ -50,7 +51,7 @@ export function nodeAddressProblem(text: string): string | undefined {
 }
 
 /** @returns undefined for `grpc://HOST:PORT`, otherwise what was expected */
-export function grpcListenProblem(text: string): string | undefined {
+function grpcListenProblem(text: string): string | undefined {
   return parseGrpcListen(text) === undefined
     ? `expected grpc://HOST:PORT, a port from 1 to 65535, found ${JSON.stringify(text)}`
     : undefined;
@@ -166,4 +167,30 @@ function missing(mode: TlsMode, given: readonly string[]): string {
 
 function words(names: readonly string[]): string {
   return names.length === 0 ? 'nothing else' : names.join(', ');
+}
+
+/** How a node and this cosigner connect: one of them dials the other. */
+export type NodeEndpoint =
+  | { readonly kind: 'dial' /** In a form that `parseNodeAddress` accepts. */; readonly address: string }
+  | {
+      readonly kind: 'listen';
+      /** `grpc://host:port` */
+      readonly listen: string;
+      /** Paths are absolute. */
+      readonly tls: NodeServerTls;
+    };
+
+/**
+ * Turns a node entry of quorumsign.yaml into the form that the cosigner uses. Paths relative to the
+ * home become absolute.
+ */
+export function nodeEndpoint(home: string, node: NodeConfig): NodeEndpoint {
+  if (node.kind === 'dial') return { kind: 'dial', address: node.address };
+  const { listen, tls } = node;
+  if (tls.mode === 'none') return { kind: 'listen', listen, tls };
+  const certificateFile = resolve(home, tls.certificate);
+  const keyFile = resolve(home, tls.key);
+  if (tls.mode === 'one-way') return { kind: 'listen', listen, tls: { mode: tls.mode, certificateFile, keyFile } };
+  const files = { mode: tls.mode, certificateFile, keyFile, clientCaFile: resolve(home, tls.clientCa) };
+  return { kind: 'listen', listen, tls: tls.allowed === undefined ? files : { ...files, allowed: tls.allowed } };
 }

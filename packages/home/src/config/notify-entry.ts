@@ -1,7 +1,25 @@
 /** `notify`: where incidents are sent. Each URL or token is in a file of its own, and no message repeats a value. */
 
 import { z } from 'zod';
-import { SERVICES, type Service } from '../receivers/services.js';
+
+export const SERVICES = ['pagerduty', 'telegram', 'slack', 'discord', 'webhook', 'heartbeat'] as const;
+export type Service = (typeof SERVICES)[number];
+
+export interface Receiver {
+  readonly service: Service;
+  /** The token of PagerDuty and Telegram, and the URL of the others. */
+  readonly secret: string;
+  /** The base URL for a token. */
+  readonly api?: string | undefined;
+  readonly chat?: string | undefined;
+  readonly proxy?: string | undefined;
+}
+
+/** A receiver whose file cannot be used. */
+export interface Unusable {
+  readonly service: Service;
+  readonly problem: string;
+}
 
 /** A URL, the token of a Telegram bot, or a key of PagerDuty. */
 const PASTED = /:\/\/|^(hooks\.slack|discord|hc-ping)\.com\/|\d:[\w-]{20}|^[a-z0-9]{32}$/i;

@@ -10,8 +10,8 @@ import { assertKnownVersion, messageOf, Problem, versionKey } from '@quorumsign/
 import { type Document, isMap, isScalar, isSeq, LineCounter, visit } from 'yaml';
 import { z } from 'zod';
 import { BadChains } from '../bad-chains.js';
-import { isRetiredSetting } from '../migrate/settings.js';
-import { readYaml } from '../read-yaml.js';
+import { readYaml } from '../files/read-yaml.js';
+import { isRetiredSetting } from '../migrate/old-fields.js';
 import { checkConfig, type HasShare } from './check-config.js';
 import { knownKeysAt } from './known-keys.js';
 import { nearestWord } from './nearest-word.js';
@@ -37,7 +37,7 @@ const withId = z.object({ chainId: chainIdText });
  *
  * @param file - the file's name in messages
  * @param hasShare - decides which of two entries with one node is blamed; default: the later one
- * @throws Problem `CONFIG` with every problem; NewerFormatError
+ * @throws Problem `CONFIG` with every problem; Problem `NEWER_RELEASE`
  */
 export function parseConfig(text: string, file: string, hasShare?: HasShare): Config {
   const source = readSource(text, file);
@@ -201,7 +201,7 @@ function toPlain(document: Document, file: string): unknown {
     return document.toJS({ maxAliasCount: 0 });
   } catch (cause) {
     const reason = messageOf(cause);
-    throw new Problem({ code: 'CONFIG', problems: [`${file}: expected YAML without aliases: ${reason}`] }, { cause });
+    throw new Problem('CONFIG', `${file}: expected YAML without aliases: ${reason}`, { cause });
   }
 }
 
@@ -224,13 +224,9 @@ function describeIssue(
       return `${place(offsetOf(document, path, key))}: ${name}unknown key "${key}"; ${hint}`;
     });
   }
-  const missing = issue.code === 'invalid_type' && !hasAt(document, path);
+  const missing = issue.code === 'invalid_type' && !document.hasIn(path);
   const message = missing ? 'missing' : issue.message;
   return [`${place(offsetOf(document, path))}: ${name}${message}`];
-}
-
-function hasAt(document: Document, path: readonly (string | number)[]): boolean {
-  return document.hasIn(path);
 }
 
 /**
@@ -263,7 +259,7 @@ function configError(problems: readonly string[]): Problem {
   const shown = problems
     .map((problem) => problem.replace(/age-secret-key-[a-z0-9-]*/gi, 'AGE-SECRET-KEY-…'))
     .map(withoutUrlSecrets);
-  return new Problem({ code: 'CONFIG', problems: shown });
+  return new Problem('CONFIG', shown.join('\n'));
 }
 
 /** So can the URL of an RPC endpoint, with a password before its host or a token behind it. */

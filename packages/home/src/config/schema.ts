@@ -12,22 +12,21 @@ import { CHAIN_ID_BYTES_MAX, isNextKeyId } from '@quorumsign/sign-state';
 import { MEMBERS_MAX } from 'raft-ts';
 import { z } from 'zod';
 import { backupKeyProblem } from '../keystore/backup-keys.js';
-import { RETIRED_LIMITS } from '../migrate/settings.js';
+import { RETIRED_LIMITS } from '../migrate/old-fields.js';
+import { dialProblem } from './addresses.js';
 import { formatDuration, parseDurationMs } from './duration.js';
-import { HEIGHT_MAX } from './height.js';
 import { nodeEntry } from './node-entry.js';
 import { notifyEntry } from './notify-entry.js';
 import { passphraseCommandEntry } from './passphrase-command-entry.js';
-import { CHAINS_MAX, LOG_FORMATS, LOG_LEVELS } from './ranges.js';
+import { CHAINS_MAX, HEIGHT_MAX, LOG_FORMATS, LOG_LEVELS } from './ranges.js';
 import { rawBytesEntry } from './raw-bytes-entry.js';
 import { redisEntry } from './redis-entry.js';
 import { rpcEntry } from './rpc-entry.js';
-import { dialProblem } from './wildcard-host.js';
 
-export const SIGN_EXTENSIONS = ['when-wanted', 'never'] as const;
+const SIGN_EXTENSIONS = ['when-wanted', 'never'] as const;
 export const COSIGNERS_MAX = MEMBERS_MAX;
 export const NODES_MAX = 16;
-export const BACKUP_KEYS_MAX = 16;
+const BACKUP_KEYS_MAX = 16;
 
 /** A name is used as a folder name, as a label, and in a certificate. */
 const NAME_PATTERN = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,62})$/;
@@ -118,7 +117,7 @@ const chain = z.strictObject({
    * share.
    */
   keyOf: chainIdText.optional(),
-  nodes: z.array(nodeEntry).max(NODES_MAX).default([]),
+  nodes: z.array(nodeEntry).max(NODES_MAX, `a chain can have at most ${NODES_MAX} nodes`).default([]),
   rpc: rpcEntry,
   limits,
   extensions: z.enum(SIGN_EXTENSIONS, `expected one of ${SIGN_EXTENSIONS.join(', ')}`).default('when-wanted'),
@@ -147,7 +146,7 @@ const backupKey = z.string().superRefine((text, context) => {
 const cosigner = z.strictObject({ name: cosignerName, id: integer(1, 65_535), address: peerAddress });
 
 export const configSchema = z.strictObject({
-  /** Of this file's format. Not written while it is 1, because the release 23270f7 does not know it. */
+  /** Of this file's format. A file without it has version 1, which is never written out. */
   version: z.literal(FORMATS.configuration.version, `expected ${FORMATS.configuration.version}`).optional(),
   cluster: clusterName,
   cosigner: cosignerName,

@@ -23,5 +23,5 @@ export function withoutPassphraseCommand(text: string, file: string): string {
     isDeepStrictEqual(parseUsableConfig(each, file).config, { ...config, keys }),
   );
   if (found !== undefined) return found;
-  throw new Problem({ code: 'CONFIG', problems: [`${file}: keys.passphraseCommand cannot be taken out of it`] });
+  throw new Problem('CONFIG', `${file}: keys.passphraseCommand cannot be taken out of it`);
 }

@@ -6,9 +6,10 @@
 
 import { lstat, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { Problem } from '@quorumsign/base';
+import { errnoOf, Problem } from '@quorumsign/base';
 import type { HomeContext } from '../context.js';
-import { makePrivateFolder, writePrivateFile } from '../keystore/private-file.js';
+import { keepOutOfGit } from '../files/git-ignore.js';
+import { makePrivateFolder } from '../files/private-file.js';
 
 /**
  * Checks that nothing would be overwritten. `writeFreshFolder` checks this again at the end.
@@ -23,10 +24,10 @@ export async function assertNothingThere(out: string): Promise<void> {
     // The path itself may be a file, or a folder above it may be one. Only in the first case would
     // something be overwritten.
     const isThere = errno === 'ENOTDIR' && (await lstat(out).catch(() => undefined)) !== undefined;
-    if (isThere) throw new Problem({ code: 'WOULD_OVERWRITE', path: out }, { cause: error });
+    if (isThere) throw new Problem('WOULD_OVERWRITE', `${out} exists`, { cause: error });
     throw outError(out, error);
   });
-  if (found.length > 0) throw new Problem({ code: 'WOULD_OVERWRITE', path: out });
+  if (found.length > 0) throw new Problem('WOULD_OVERWRITE', `${out} exists`);
 }
 
 /**
@@ -43,14 +44,14 @@ export async function writeFreshFolder(
   const building = await makeBeside(out, context);
   try {
     // It comes first, because a killed run leaves the folder behind.
-    await writePrivateFile(join(building, '.gitignore'), '*\n');
+    await keepOutOfGit(building);
     await fill(building);
     await assertNothingThere(out);
     await rmdir(out).catch(() => undefined); // Removes an empty folder. If it is not empty, `rename` fails.
     await rename(building, out).catch((error: unknown) => {
       // Another process was faster: there is now a file, or a folder that is not empty.
-      const isThere = ['EEXIST', 'ENOTEMPTY', 'ENOTDIR'].includes(errnoOf(error));
-      throw isThere ? new Problem({ code: 'WOULD_OVERWRITE', path: out }, { cause: error }) : outError(out, error);
+      const isThere = ['EEXIST', 'ENOTEMPTY', 'ENOTDIR'].includes(errnoOf(error) ?? '');
+      throw isThere ? new Problem('WOULD_OVERWRITE', `${out} exists`, { cause: error }) : outError(out, error);
     });
   } catch (error) {
     await rm(building, { recursive: true, force: true });
@@ -81,17 +82,13 @@ export async function unfinishedFolders(out: string): Promise<string[]> {
     .map((name) => join(dirname(out), name));
 }
 
-function errnoOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : String(error);
-}
-
 /**
  * The error if the `--out` folder cannot be read or made. It shows the path that the operator
  * typed, not a temporary name.
  */
 function outError(out: string, cause: unknown): Problem {
-  const problem = `this directory cannot be made: ${outProblem(errnoOf(cause))}, or choose another --out; nothing was written`;
-  return new Problem({ code: 'FILE', path: out, problem }, { cause });
+  const problem = `this directory cannot be made: ${outProblem(errnoOf(cause) ?? String(cause))}, or choose another --out; nothing was written`;
+  return new Problem('FILE', problem, { place: out, cause });
 }
 
 function outProblem(errno: string): string {

@@ -4,27 +4,36 @@
  */
 
 import { checkNodeServerFiles, NODE_PEM_BYTES_MAX, type NodeServerFiles } from '@quorumsign/net/pki';
-import { readTextFile } from '../text-file.js';
-import type { NodeTlsSources } from './cluster-plan.js';
+import { readTextFile } from '../files/text-file.js';
 
-export interface NodeTlsContents {
-  readonly certificate: string;
-  readonly key: string;
-  /** Undefined if nodes are not asked for a certificate. */
-  readonly clientCa: string | undefined;
-  readonly warnings: readonly string[];
-}
+/** The files of a server for nodes, with their current paths. */
+export type NodeTlsSources =
+  | { readonly mode: 'one-way'; readonly certificate: string; readonly key: string }
+  | { readonly mode: 'mutual'; readonly certificate: string; readonly key: string; readonly clientCa: string };
 
-/** @throws Problem `FILE`; PkiError if the files do not fit together or are not valid now */
-export async function readNodeTlsFiles(sources: NodeTlsSources, now: Date): Promise<NodeTlsContents> {
-  const files = await readServerFiles(sources);
-  const { warnings } = checkNodeServerFiles(files, now);
-  return {
-    certificate: files.certificate.text,
-    key: files.key.text,
-    clientCa: files.clientCa?.text,
-    warnings,
+/** Where the copies are in a home, whatever they were called before. */
+export const NODE_TLS_FILES = {
+  certificate: 'tls/node.pem',
+  key: 'tls/node-key.pem',
+  clientCa: 'tls/node-ca.pem',
+} as const;
+
+/**
+ * @returns the texts by their paths in a home
+ * @throws Problem `FILE`, `certificate` if the files do not fit together or are not valid now
+ */
+export async function readNodeTlsFiles(
+  sources: NodeTlsSources,
+  now: Date,
+): Promise<{ files: Record<string, string>; warnings: readonly string[] }> {
+  const read = await readServerFiles(sources);
+  const { warnings } = checkNodeServerFiles(read, now);
+  const files = {
+    [NODE_TLS_FILES.certificate]: read.certificate.text,
+    [NODE_TLS_FILES.key]: read.key.text,
+    ...(read.clientCa && { [NODE_TLS_FILES.clientCa]: read.clientCa.text }),
   };
+  return { files, warnings };
 }
 
 /**

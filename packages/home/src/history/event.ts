@@ -20,7 +20,7 @@ const request = {
 };
 const reason = z.string();
 
-export const historyEventSchema = z.discriminatedUnion('kind', [
+const historyEventSchema = z.discriminatedUnion('kind', [
   /**
    * `signature` in base64. `key`: the validator's public key in base64, since version 0.2. `reset`:
    * the chain's reset number, if it was ever reset.

@@ -1,10 +1,11 @@
 /** Finds the events of one height, for `explain`. It runs on the thread that signs, in short steps. */
 
+import { isProblem } from '@quorumsign/base';
 import { type HistoryEntry, isRequest } from './event.js';
 import { HEIGHT, HeightIndex, type Summary } from './height-index.js';
 import { type OnNewer, reportNewer } from './newer.js';
 import { parseLines } from './reader.js';
-import { contentOf, DamagedFileError, headOf, listSegments, type Segment, slicesOf } from './segments.js';
+import { contentOf, headOf, listSegments, type Segment, slicesOf } from './segments.js';
 
 /** Most entries of an answer. A height has some ten. */
 const FOUND_MAX = 200;
@@ -66,8 +67,8 @@ export async function findHeight(
       }
       if (glance.isLast) break;
     } catch (error) {
-      if (!(error instanceof DamagedFileError) || onLeftOut === undefined) throw error;
-      onLeftOut(error.message);
+      if (!isProblem(error, 'HISTORY_DAMAGED') || onLeftOut === undefined) throw error;
+      onLeftOut(error.text);
     }
   }
   // Requests come first, and of too many the first and the last. After a reset of the chain, days
@@ -114,8 +115,8 @@ async function heightBelow(
       const found = glance?.isNeeded === false ? undefined : await highestBelow(segment, wanted);
       if (found !== undefined) return found;
     } catch (error) {
-      if (!(error instanceof DamagedFileError)) throw error;
-      onLeftOut(error.message);
+      if (!isProblem(error, 'HISTORY_DAMAGED')) throw error;
+      onLeftOut(error.text);
     }
   }
   return undefined;

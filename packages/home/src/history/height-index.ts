@@ -8,8 +8,9 @@
 import { appendFile, readdir, readFile, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FORMATS } from '@quorumsign/base';
+import { orMissing } from '../files/problems.js';
 import { checkLine } from './newer.js';
-import { numberInName, orMissing, type Segment, slicesOf } from './segments.js';
+import { numberInName, type Segment, slicesOf } from './segments.js';
 
 /** An index file covers so many entries: 50 minutes of a full cluster, in half a megabyte. */
 const ENTRIES = 500_000;
@@ -18,7 +19,7 @@ const NAME = /^([0-9]{12})\.index$/;
 const RUN_GAP = 100n;
 const RUNS_MAX = 8;
 const LINE = /^\{"version":(\d+),"first":(\d+),"fromMs":(\d+),"toMs":(\d+),"others":(\d+),"chains":\{.*\}\}$/;
-const CHAIN = /"chain":("(?:[^"\\]|\\.)*")/;
+export const CHAIN: RegExp = /"chain":("(?:[^"\\]|\\.)*")/;
 export const HEIGHT: RegExp = /"height":"([0-9]{1,19})"/;
 const AT = /"at":"([^"]*)"/;
 

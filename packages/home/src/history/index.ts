@@ -1,3 +1,4 @@
+export { refusalCode } from '../migrate/old-fields.js';
 export { type HistoryEntry, type HistoryEvent, historyEntrySchema, isRequest, type RequestEvent } from './event.js';
 export { findBefore, findHeight, type Span } from './find-height.js';
 export { lastSignedOfEach } from './last-signed.js';

@@ -4,8 +4,9 @@ import { open, readFile, rename, stat, statfs, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, constants } from 'node:zlib';
+import { orMissing } from '../files/problems.js';
 import { addToIndex, trimIndex } from './height-index.js';
-import { listSegments, orMissing, PACKED, type Segment } from './segments.js';
+import { listSegments, PACKED, type Segment } from './segments.js';
 
 /** A cosigner stops when its store finds no room, and warns below 200 MB. */
 export const FREE_BYTES_MIN = 250e6;

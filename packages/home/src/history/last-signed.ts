@@ -1,7 +1,7 @@
 /** Finds the last signatures of chains, for a start and for a recovery. */
 
 import type { HistoryEntry } from './event.js';
-import { HeightIndex } from './height-index.js';
+import { CHAIN, HeightIndex } from './height-index.js';
 import { checkLine } from './newer.js';
 import { parseEntry } from './reader.js';
 import { linesOf, listSegments } from './segments.js';
@@ -9,13 +9,11 @@ import { linesOf, listSegments } from './segments.js';
 /** A signature that a node has got. */
 type SignedEntry = Extract<HistoryEntry, { kind: 'signed' }>;
 
-const CHAIN = /"chain":("(?:[^"\\]|\\.)*")/;
-
 /**
  * @param filesMax - only so many of the newest files are read; default all
  * @returns the last signatures of a chain, newest first, and at most `count`. All have the same
  *   reset number
- * @throws NewerFormatError if an event among them may be a signature that this release cannot read
+ * @throws Problem `NEWER_RELEASE` if an event among them may be a signature that this release cannot read
  */
 export async function lastSigned(
   directory: string,

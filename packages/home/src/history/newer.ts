@@ -3,15 +3,16 @@
  * history: after a downgrade, this release appends to what the newer one wrote.
  */
 
-import { checkVersion, FORMATS, type NewerFormatError, versionKey } from '@quorumsign/base';
+import type { Problem } from '@quorumsign/base';
+import { checkVersion, FORMATS, versionKey } from '@quorumsign/base';
 
 /** Is told of events that were left out. It may be called more than once. */
-export type OnNewer = (error: NewerFormatError) => void;
+export type OnNewer = (error: Problem) => void;
 
 const OWN_END = `"version":${FORMATS.event.version}}`;
 
 /** @param place - where the line is, for the operator. @returns undefined unless the line is newer */
-export function checkLine(line: string, place: string): NewerFormatError | undefined {
+export function checkLine(line: string, place: string): Problem | undefined {
   // A search looks at every line of many files, so most lines must not be parsed.
   if (line.endsWith(OWN_END) || !line.includes('"version"')) return undefined;
   try {

@@ -1,9 +1,11 @@
 /** Reads a history, also while it is written. */
 
+import { isProblem } from '@quorumsign/base';
+import { jsonIn } from '../files/json.js';
 import { type HistoryEntry, historyEntrySchema } from './event.js';
 import { HeightIndex } from './height-index.js';
 import { checkLine, type OnNewer, reportNewer } from './newer.js';
-import { DamagedFileError, hashOfLine, headOf, linesOf, listSegments, orDamaged, type Segment } from './segments.js';
+import { hashOfLine, headOf, linesOf, listSegments, orDamaged, type Segment } from './segments.js';
 
 /** @returns the entries from a moment on, oldest first; unreadable lines are left out */
 export async function* readHistory(directory: string, since: Date, onNewer?: OnNewer): AsyncGenerator<HistoryEntry> {
@@ -30,7 +32,7 @@ async function beginMsOf(segment: Segment): Promise<number> {
 /**
  * @returns the time of the oldest entry, and whether it is the first that was ever written;
  *   undefined for an empty history
- * @throws NewerFormatError if it begins with nothing but events of a newer release
+ * @throws Problem `NEWER_RELEASE` if it begins with nothing but events of a newer release
  */
 export async function historyBegin(directory: string): Promise<{ at: Date; isComplete: boolean } | undefined> {
   const [oldest] = await listSegments(directory);
@@ -58,8 +60,8 @@ export async function verifyHistory(directory: string): Promise<Verified> {
   let entries = 0;
   for (const segment of await listSegments(directory)) {
     const lines = await linesOf(segment).catch((error: unknown) => {
-      if (!(error instanceof DamagedFileError)) throw error;
-      problems.push(error.message);
+      if (!isProblem(error, 'HISTORY_DAMAGED')) throw error;
+      problems.push(error.text);
       return [];
     });
     // Such a line is not vouched for. Its hash is still compared with the line after it.
@@ -87,11 +89,7 @@ export async function verifyHistory(directory: string): Promise<Verified> {
 /** @returns undefined for a line that is no entry of this release; `verifyHistory` reports it */
 export function parseEntry(line: string): HistoryEntry | undefined {
   if (checkLine(line, '') !== undefined) return undefined;
-  try {
-    return historyEntrySchema.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined; // Not JSON.
-  }
+  return historyEntrySchema.safeParse(jsonIn(line)).data;
 }
 
 /** The entries among these lines. */

@@ -6,6 +6,8 @@ import { join, sep } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { brotliDecompress } from 'node:zlib';
+import { isProblem, Problem } from '@quorumsign/base';
+import { orMissing } from '../files/problems.js';
 
 const NAME = /^[0-9]{12}\.jsonl(\.br)?$/;
 /** A packed file has this after the name that it had. */
@@ -28,11 +30,6 @@ export interface Segment {
   readonly first: number;
   /** When it was listed. It may be packed at any moment. */
   readonly isPacked: boolean;
-}
-
-export class DamagedFileError extends Error {
-  override readonly name = 'DamagedFileError';
-  readonly code = 'HISTORY_DAMAGED';
 }
 
 /** @returns from the oldest to the newest; none if the folder does not exist */
@@ -63,23 +60,23 @@ export function hashOfLine(line: string): string {
   return hash('sha256', line).slice(0, HASH_DIGITS);
 }
 
-/** Empty if the file was removed meanwhile. @throws DamagedFileError */
+/** Empty if the file was removed meanwhile. @throws Problem `HISTORY_DAMAGED` */
 export async function contentOf({ path }: Segment): Promise<Buffer> {
   const plain = await readFile(path).catch(orMissing);
   if (plain !== undefined) return plain;
   const packed = await readFile(path + PACKED).catch(orMissing);
   if (packed === undefined) return Buffer.alloc(0);
   return promisify(brotliDecompress)(packed, UNPACKING).catch((cause: unknown) => {
-    throw new DamagedFileError(`${path}${PACKED} is damaged, and cannot be unpacked`, { cause });
+    throw new Problem('HISTORY_DAMAGED', `${path}${PACKED} is damaged, and cannot be unpacked`, { cause });
   });
 }
 
-/** The complete lines of a file; none if it was removed meanwhile. @throws DamagedFileError */
+/** The complete lines of a file; none if it was removed meanwhile. @throws Problem `HISTORY_DAMAGED` */
 export async function linesOf(segment: Segment): Promise<string[]> {
   return completeLines(await contentOf(segment));
 }
 
-/** The first lines of a file; none if it was removed meanwhile. @throws DamagedFileError */
+/** The first lines of a file; none if it was removed meanwhile. @throws Problem `HISTORY_DAMAGED` */
 export async function headOf(segment: Segment): Promise<string[]> {
   const file = await open(segment.path).catch(orMissing);
   if (file === undefined) return completeLines((await contentOf(segment)).subarray(0, HEAD_BYTES));
@@ -107,13 +104,7 @@ function completeLines(bytes: Buffer): string[] {
 
 /** For `catch`, where a damaged file must not hold up the others. `verifyHistory` reports it. */
 export function orDamaged(error: unknown): undefined {
-  if (error instanceof DamagedFileError) return undefined;
-  throw error;
-}
-
-/** For `catch`: a file or folder that does not exist is no error. */
-export function orMissing(error: unknown): undefined {
-  if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+  if (isProblem(error, 'HISTORY_DAMAGED')) return undefined;
   throw error;
 }
 

@@ -1,8 +1,9 @@
 /** Reads a history in pieces, from any entry to its growing end. */
 
 import { open } from 'node:fs/promises';
+import { orMissing } from '../files/problems.js';
 import { parseEntry } from './reader.js';
-import { contentOf, hashOfLine, linesOf, listSegments, orDamaged, orMissing, type Segment } from './segments.js';
+import { contentOf, hashOfLine, linesOf, listSegments, orDamaged, type Segment } from './segments.js';
 
 /** An entry that is known: its number, and the hash of its line. */
 export interface Place {

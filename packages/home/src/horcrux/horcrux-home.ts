@@ -5,10 +5,11 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { Problem, usageError } from '@quorumsign/base';
+import { isProblem, type Problem, usageError } from '@quorumsign/base';
 import { z } from 'zod';
-import { readYaml } from '../read-yaml.js';
-import { readTextFile } from '../text-file.js';
+import { badFile } from '../files/problems.js';
+import { readYaml } from '../files/read-yaml.js';
+import { readTextFile } from '../files/text-file.js';
 
 const CONFIG_BYTES_MAX = 1024 * 1024;
 const SHARD = '_shard.json';
@@ -43,15 +44,14 @@ export async function openHorcruxHome(folder: string, keyDirectory: string | und
   }
   const path = join(folder, 'config.yaml');
   const text = await readTextFile(path, CONFIG_BYTES_MAX, `copy it again; ${WHERE}`).catch((cause: unknown) => {
-    if (cause instanceof Problem && cause.cause === undefined) throw cause;
-    const problem = `this directory has no configuration of Horcrux that can be read; ${WHERE}`;
-    throw new Problem({ code: 'FILE', path, problem }, { cause });
+    if (isProblem(cause, 'command') && cause.cause === undefined) throw cause;
+    throw badFile(path, `this directory has no configuration of Horcrux that can be read; ${WHERE}`, cause);
   });
   const { keyDir, thresholdMode, signMode } = readConfig(path, text);
   const keys = keyDirectory ?? (keyDir ? resolve(folder, keyDir) : folder);
   if (signMode === 'single') {
     const problem = `this Horcrux has signMode single: there are no shards, but one whole key. Split that: quorumsign cluster create --key ${join(keys, 'CHAIN_priv_validator_key.json')} --state ${join(folder, 'state', 'CHAIN_priv_validator_state.json')}`;
-    throw new Problem({ code: 'FILE', path, problem });
+    throw badFile(path, problem);
   }
   if (!thresholdMode) throw notHorcrux3(path);
   return {
@@ -66,7 +66,7 @@ function readConfig(path: string, text: string): z.infer<typeof configSchema> {
   const document = readYaml(text);
   if (Array.isArray(document)) {
     const problem = `this is not a whole configuration of Horcrux 3 (${document[0]?.message}); copy it again from the machine where Horcrux runs`;
-    throw new Problem({ code: 'FILE', path, problem });
+    throw badFile(path, problem);
   }
   let value: unknown;
   try {
@@ -74,10 +74,8 @@ function readConfig(path: string, text: string): z.infer<typeof configSchema> {
   } catch (cause) {
     throw notHorcrux3(path, cause);
   }
-  if (typeof value === 'object' && value !== null && 'chain-id' in value) {
-    const problem = 'this is the configuration of Horcrux 2; run horcrux config migrate first';
-    throw new Problem({ code: 'FILE', path, problem });
-  }
+  if (typeof value === 'object' && value !== null && 'chain-id' in value)
+    throw badFile(path, 'this is the configuration of Horcrux 2; run horcrux config migrate first');
   const config = configSchema.safeParse(value).data;
   if (config === undefined) throw notHorcrux3(path);
   return config;
@@ -86,7 +84,7 @@ function readConfig(path: string, text: string): z.infer<typeof configSchema> {
 function notHorcrux3(path: string, cause?: unknown): Problem {
   const problem =
     'this is not a whole configuration of Horcrux 3 with thresholdMode; copy it again from the machine where Horcrux runs';
-  return new Problem({ code: 'FILE', path, problem }, { cause });
+  return badFile(path, problem, cause);
 }
 
 /** The chains of which there are shards. */
@@ -108,5 +106,5 @@ export async function findShard({ keyDirectory }: HorcruxHome, chainId: string):
     chains.length === 0
       ? 'there is no shard in this directory; if the shards are elsewhere (keyDir in config.yaml), give that directory: --key-dir DIR'
       : `there is no shard of chain ${chainId}, only of ${chains.join(', ')}; check --chain-id`;
-  throw new Problem({ code: 'FILE', path, problem });
+  throw badFile(path, problem);
 }

@@ -6,24 +6,23 @@
  * could sign below the floor, and the command can be run again.
  */
 
-import { Problem, usageError } from '@quorumsign/base';
+import { isProblem, refused, usageError } from '@quorumsign/base';
 import { FrostError, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import { floorMark } from '@quorumsign/sign-state';
-import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { assertNotRootIn } from '../checks/permissions.js';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
-import { writeHomeKey } from '../create/write-cluster.js';
+import { writeHomeKey } from '../create/new-home.js';
+import { badFile } from '../files/problems.js';
 import { homePaths } from '../home-paths.js';
-import { KeystoreError } from '../keystore/errors.js';
+import { addressOf } from '../keystore/ed25519.js';
 import { hasHomeKey, readHomeKey } from '../keystore/home-key.js';
-import { readHorcruxShard } from '../keystore/horcrux-files.js';
 import { isShareAwaited, readGroup, readPublicPart, writeShareAlone } from '../keystore/share-files.js';
 import { listEpochs } from '../keystore/share-sets.js';
-import { addressOf } from '../keystore/validator-key.js';
+import { readHorcruxShard } from '../other-signers/horcrux-files.js';
 import { assertStopped } from '../state/assert-stopped.js';
-import { horcruxFloor, type StatedFloor } from './horcrux-floor.js';
+import { horcruxFloor, raiseFloor, type StatedFloor } from './horcrux-floor.js';
 import { findShard, type HorcruxHome, openHorcruxHome } from './horcrux-home.js';
-import { raiseFloor } from './raise-floor.js';
 
 export interface ImportRequest extends ConfiguredHome, StatedFloor {
   /** The home of Horcrux. */
@@ -41,7 +40,7 @@ export interface ImportedShard extends Readonly<Omit<Shard, 'group' | 'share'>> 
   readonly identifier: number;
 }
 
-/** @throws Problem `USAGE`, `FILE`, `HOME`, `REFUSED`; KeystoreError, StoreError */
+/** @throws Problem `USAGE`, `FILE`, `HOME`, `REFUSED`, `key`, `store` */
 export async function importShards(context: HomeContext, request: ImportRequest): Promise<ImportedShard[]> {
   const { home, config } = request;
   await assertNotRootIn(home);
@@ -97,7 +96,7 @@ async function floorOf(
   try {
     return await horcruxFloor(horcrux, chainId, request);
   } catch (error) {
-    if (!isOfMany || (error instanceof Problem && error.detail.code === 'REFUSED')) throw error;
+    if (!isOfMany || isProblem(error, 'REFUSED')) throw error;
     if (!isAwaited) return null;
     request.onFloorUnknown(chainId);
     throw error;
@@ -130,7 +129,7 @@ async function chainsIn({ chains }: Config, directory: string, request: ImportRe
   for (const { chainId } of wanted === undefined ? chains : []) {
     // A chain with `keyOf` or `key: generate` may have no files yet.
     const part = await readPublicPart(directory, chainId).catch((error: unknown) => {
-      if (error instanceof KeystoreError && error.detail.code === 'KEY_FILE_MISSING') return undefined;
+      if (isProblem(error, 'KEY_FILE_MISSING')) return undefined;
       throw error;
     });
     if (part?.dealtBy === 'horcrux') found.push(chainId);
@@ -149,27 +148,27 @@ async function assertHasFirstShares(directory: string): Promise<void> {
   const latest = (await listEpochs(directory)).at(-1);
   if (latest === undefined) return;
   const problem = `this home has new shares since (epoch ${latest.epoch.number}), and needs nothing from Horcrux any more; destroy the old shard`;
-  throw new Problem({ code: 'REFUSED', problem });
+  throw refused(problem);
 }
 
 /**
  * Reads the shard, and checks it against the public part of this home.
  *
- * @throws Problem `FILE`; KeystoreError, FrostError
+ * @throws Problem `FILE`, `key`, FrostError
  */
 async function readShard(path: string, { cosigner, cosigners }: Config, group: GroupPublic): Promise<SigningShare> {
   const frost = await loadFrost();
   frost.checkGroup(group);
   const { identifier, groupKey, share: bytes } = await readHorcruxShard(path);
   try {
-    const refuse = (problem: string) => new Problem({ code: 'FILE', path, problem });
     const [expected, found] = [addressOf(group.groupKey), addressOf(groupKey)];
     if (expected !== found)
-      throw refuse(`this shard is of the validator ${found}, but this home is of ${expected}; check the path`);
+      throw badFile(path, `this shard is of the validator ${found}, but this home is of ${expected}; check the path`);
     const own = cosigners.find(({ name }) => name === cosigner)?.id;
     const holder = cosigners.find(({ id }) => id === identifier)?.name ?? 'nobody';
     if (own !== identifier)
-      throw refuse(
+      throw badFile(
+        path,
         `shard ${identifier} belongs to ${holder}, but this is the home of ${cosigner}, which needs shard ${own}; use the home of ${holder} on this machine`,
       );
     const share = frost.importShare({ identifier, epoch: group.epoch, bytes });
@@ -178,7 +177,10 @@ async function readShard(path: string, { cosigner, cosigners }: Config, group: G
     } catch (error) {
       share.destroy();
       if (!(error instanceof FrostError)) throw error;
-      throw refuse(`shard ${identifier} is damaged, or not the one that keys import --public has read; copy it again`);
+      throw badFile(
+        path,
+        `shard ${identifier} is damaged, or not the one that keys import --public has read; copy it again`,
+      );
     }
     return share;
   } finally {

@@ -1,16 +1,17 @@
 /** Writes what others may know of the shards in a home of Horcrux. The secrets stay where they are. */
 
 import { join, resolve } from 'node:path';
-import { Problem, usageError } from '@quorumsign/base';
+import { usageError } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import type { HomeContext } from '../context.js';
 import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js';
-import { readHorcruxShard } from '../keystore/horcrux-files.js';
-import { writePrivateFile } from '../keystore/private-file.js';
-import { renderPublicShard } from '../keystore/public-shard.js';
+import { writePrivateFile } from '../files/private-file.js';
+import { badFile } from '../files/problems.js';
+import { addressOf } from '../keystore/ed25519.js';
 import { chainFileName } from '../keystore/share-files.js';
-import { addressOf } from '../keystore/validator-key.js';
+import { readHorcruxShard } from '../other-signers/horcrux-files.js';
 import { findShard, type HorcruxHome, listShardChains } from './horcrux-home.js';
+import { renderPublicShard } from './public-shard.js';
 
 export interface PublicShardsRequest {
   readonly horcrux: HorcruxHome;
@@ -24,7 +25,7 @@ export interface PublicShards {
   readonly chains: readonly { readonly chainId: string; readonly address: string }[];
 }
 
-/** One file, for one chain. @throws Problem `FILE`; KeystoreError, FrostError */
+/** One file, for one chain. @throws Problem `FILE`, `key`, FrostError */
 export async function writePublicShard({
   horcrux,
   chainId,
@@ -36,7 +37,7 @@ export async function writePublicShard({
   return { file, identifier, address };
 }
 
-/** A directory with a file for each chain. @throws Problem `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError, FrostError */
+/** A directory with a file for each chain. @throws Problem `USAGE`, `FILE`, `WOULD_OVERWRITE`, `key`, FrostError */
 export async function writePublicShards(
   context: HomeContext,
   { horcrux, out }: PublicShardsRequest,
@@ -75,7 +76,7 @@ async function publicPartOf(horcrux: HorcruxHome, chainId: string): Promise<Publ
   const { identifier, groupKey, share: bytes } = await readHorcruxShard(path);
   if (identifier > cosigners) {
     const problem = `this is shard ${identifier}, but config.yaml has only ${cosigners} cosigners; is one of the files from another cluster?`;
-    throw new Problem({ code: 'FILE', path, problem });
+    throw badFile(path, problem);
   }
   const frost = await loadFrost();
   const share = frost.importShare({ identifier, epoch: 1, bytes });

@@ -4,15 +4,21 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { usageError } from '@quorumsign/base';
 import { FrostError, type GroupPublic, loadFrost } from '@quorumsign/frost';
-import type { ClusterPlan } from '../create/cluster-plan.js';
-import { type PublicShard, readPublicShard } from '../keystore/public-shard.js';
-import { addressOf } from '../keystore/validator-key.js';
+import { addressOf } from '../keystore/ed25519.js';
+import { type PublicShard, readPublicShard } from './public-shard.js';
+
+interface WantedKey {
+  readonly chainId: string;
+  readonly threshold: number;
+  /** The shares of the first epoch. */
+  readonly identifiers: readonly number[];
+}
 
 interface ReadShard extends PublicShard {
   readonly file: string;
 }
 
-/** @param paths - files, or directories with such files. @throws KeystoreError */
+/** @param paths - files, or directories with such files. @throws Problem `key` */
 export async function shardFilesByChain(paths: readonly string[]): Promise<Map<string, string[]>> {
   const frost = await loadFrost();
   const byChain = new Map<string, string[]>();
@@ -27,8 +33,8 @@ export async function shardFilesByChain(paths: readonly string[]): Promise<Map<s
   return byChain;
 }
 
-/** @throws Problem `USAGE`; KeystoreError */
-export async function readShards(files: readonly string[], plan: ClusterPlan): Promise<GroupPublic> {
+/** @throws Problem `USAGE`, `key` */
+export async function readShards(files: readonly string[], plan: WantedKey): Promise<GroupPublic> {
   const frost = await loadFrost();
   const shards: ReadShard[] = [];
   for (const file of files) {
@@ -37,12 +43,11 @@ export async function readShards(files: readonly string[], plan: ClusterPlan): P
     if (problem !== undefined) throw usageError(`--shards ${file}: ${problem}`);
     shards.push(shard);
   }
-  const missing = plan.cosigners.filter(({ id }) => !shards.some(({ identifier }) => identifier === id));
+  const missing = plan.identifiers.filter((id) => !shards.some(({ identifier }) => identifier === id));
   const [first] = shards;
   if (missing.length > 0 || first === undefined) {
-    const numbers = missing.map(({ id }) => id).join(', ');
     throw usageError(
-      `--shards needs a file for each of the ${plan.cosigners.length} shards, and has none for shard ${numbers}; make it on that machine: quorumsign keys import --from horcrux HORCRUX_HOME --chain-id ${plan.chainId} --public`,
+      `--shards needs a file for each of the ${plan.identifiers.length} shards, and has none for shard ${missing.join(', ')}; make it on that machine: quorumsign keys import --from horcrux HORCRUX_HOME --chain-id ${plan.chainId} --public`,
     );
   }
   const points = new Map(shards.map(({ identifier, point }) => [identifier, point]));
@@ -54,11 +59,11 @@ export async function readShards(files: readonly string[], plan: ClusterPlan): P
 }
 
 /** The problem with one shard, beside those before it. */
-function problemOf(shard: ReadShard, plan: ClusterPlan, before: readonly ReadShard[]): string | undefined {
-  const { chainId, threshold, cosigners } = plan;
+function problemOf(shard: ReadShard, plan: WantedKey, before: readonly ReadShard[]): string | undefined {
+  const { chainId, threshold, identifiers } = plan;
   if (shard.chainId !== chainId) return `this shard is of chain ${shard.chainId}, not of ${chainId}`;
-  if (shard.cosigners !== cosigners.length)
-    return `Horcrux has ${shard.cosigners} cosigners, so give --cosigner ${shard.cosigners} times, not ${cosigners.length}; add or remove cosigners when the cluster signs (quorumsign members change)`;
+  if (shard.cosigners !== identifiers.length)
+    return `Horcrux has ${shard.cosigners} cosigners, so give --cosigner ${shard.cosigners} times, not ${identifiers.length}; add or remove cosigners when the cluster signs (quorumsign members change)`;
   if (shard.threshold !== threshold)
     return `--threshold must be ${shard.threshold}, as in Horcrux, not ${threshold}; change it when the cluster signs (quorumsign members change --threshold ${threshold})`;
   const same = before.find(({ identifier }) => identifier === shard.identifier);

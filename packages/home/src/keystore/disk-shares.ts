@@ -6,12 +6,14 @@
  */
 
 import { join } from 'node:path';
-import { KeystoreError } from './errors.js';
-import { readKeyFile, readPrivateFolder, replacePrivateFile } from './private-file.js';
-import { mapSeveral } from './several.js';
+import { Problem } from '@quorumsign/base';
+import { FIRST_EPOCH } from '@quorumsign/core';
+import { readKeyFile, readPrivateFolder, replacePrivateFile } from '../files/private-file.js';
+import { noKeyFile } from '../files/problems.js';
+import { mapSeveral } from '../files/several.js';
+import { addressOf } from './ed25519.js';
 import { chainFileName, listShares, readGroup, type ShareEntry } from './share-files.js';
 import { type EpochName, epochOfFolder, shareSetFolder } from './share-sets.js';
-import { addressOf } from './validator-key.js';
 
 export interface DiskShare extends ShareEntry {
   readonly epoch: EpochName;
@@ -24,7 +26,7 @@ export interface DiskShare extends ShareEntry {
  * No share is opened.
  *
  * @param directory - the `shares` folder of a home
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function listDiskShares(directory: string): Promise<DiskShare[]> {
   const found: DiskShare[] = [];
@@ -41,20 +43,16 @@ export async function listDiskShares(directory: string): Promise<DiskShare[]> {
   return found;
 }
 
-/** The first epoch, and each later one that has a folder. @throws KeystoreError */
+/** The first epoch, and each later one that has a folder. @throws Problem `key` */
 export async function epochsOnDisk(directory: string): Promise<EpochName[]> {
   const later = (await readPrivateFolder(directory)).flatMap((name) => epochOfFolder(name) ?? []);
-  return [{ number: 1, name: '' }, ...later];
+  return [FIRST_EPOCH, ...later];
 }
 
 /** The validator's address of a chain. Undefined if its public part is missing or damaged. */
 export async function addressIn(folder: string, chainId: string): Promise<string | undefined> {
-  try {
-    return addressOf((await readGroup(folder, chainId)).groupKey);
-  } catch (error) {
-    if (error instanceof KeystoreError) return undefined;
-    throw error;
-  }
+  const group = await readGroup(folder, chainId).catch(noKeyFile);
+  return group && addressOf(group.groupKey);
 }
 
 /**
@@ -62,7 +60,7 @@ export async function addressIn(folder: string, chainId: string): Promise<string
  * is complete, or this can be done again.
  *
  * @param asId - for a next key: the id of its chain
- * @throws KeystoreError `KEY_FILE_EXISTS`, …
+ * @throws Problem `KEY_FILE_EXISTS`, …
  */
 export async function copyDiskShare(
   { chainId, folder, file, encrypted }: Omit<DiskShare, 'epoch' | 'address'>,
@@ -70,7 +68,8 @@ export async function copyDiskShare(
   asId: string = chainId,
 ): Promise<void> {
   const there = (await listShares(to)).find((each) => each.chainId === asId);
-  if (there !== undefined) throw new KeystoreError({ code: 'KEY_FILE_EXISTS', file: there.file });
+  if (there !== undefined)
+    throw new Problem('KEY_FILE_EXISTS', 'it is there already and is never overwritten', { place: there.file });
   const [from, name] = [chainFileName(chainId), chainFileName(asId)];
   // The share comes last: a chain counts as soon as its share is there.
   await replacePrivateFile(join(to, `${name}.json`), await readKeyFile(join(folder, `${from}.json`), false));

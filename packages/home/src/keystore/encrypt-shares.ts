@@ -1,7 +1,8 @@
 /** Encrypts the shares that a home has already to other keys. */
 
+import { isProblem, type Problem } from '@quorumsign/base';
+import { readKeyFile, updatePrivateFile } from '../files/private-file.js';
 import { hasBackupKeys } from './backup-keys.js';
-import { KeystoreError } from './errors.js';
 import {
   createHomeKey,
   type HomeKey,
@@ -11,7 +12,6 @@ import {
   readHomeKey,
   unlockShare,
 } from './home-key.js';
-import { readKeyFile, updatePrivateFile } from './private-file.js';
 import { listShares, type ShareEntry } from './share-files.js';
 import { listEpochs, shareSetFolder } from './share-sets.js';
 import { findSpareFiles } from './spare-shares.js';
@@ -25,7 +25,7 @@ export interface EncryptedShare {
  * The shares of all epochs.
  *
  * @param directory - the `shares` folder of a home.
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function listAllShares(directory: string): Promise<ShareEntry[]> {
   const folders = [directory, ...(await listEpochs(directory)).map(({ epoch }) => shareSetFolder(directory, epoch))];
@@ -35,9 +35,9 @@ export async function listAllShares(directory: string): Promise<ShareEntry[]> {
 }
 
 /** Takes a share that cannot be read, and is left out. Without it, that is an error. */
-type Unreadable = (chainId: string, error: KeystoreError) => void;
+type Unreadable = (chainId: string, error: Problem) => void;
 
-/** @param list - which shares count. @throws KeystoreError */
+/** @param list - which shares count. @throws Problem `key` */
 export async function readEncryptedShares(
   directory: string,
   list: typeof listAllShares = listAllShares,
@@ -48,7 +48,7 @@ export async function readEncryptedShares(
     try {
       if (encrypted) found.push({ file, content: await readKeyFile(file, true) });
     } catch (error) {
-      if (unreadable === undefined || !(error instanceof KeystoreError)) throw error;
+      if (unreadable === undefined || !isProblem(error, 'key')) throw error;
       unreadable(chainId, error);
     }
   }
@@ -86,7 +86,7 @@ export async function sharesWithoutBackup(
  *
  * @param keys - open the shares. The passphrase opens the key of the home, if that is not given
  * @returns the key of the home; undefined if it has none and needs none
- * @throws KeystoreError `KEY_FILE_LOCKED`, `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_LOCKED`, `KEY_FILE_UNUSABLE`
  */
 export async function encryptShares(
   directory: string,
@@ -103,7 +103,7 @@ export async function encryptShares(
   return homeKey;
 }
 
-/** The texts by file. @throws KeystoreError `KEY_FILE_LOCKED` */
+/** The texts by file. @throws Problem `KEY_FILE_LOCKED` */
 export async function openShares(
   shares: readonly EncryptedShare[],
   keys: LockOptions,

@@ -5,8 +5,9 @@
 
 import { join } from 'node:path';
 import type { Frost } from '@quorumsign/frost';
-import { KeystoreError } from './errors.js';
-import { removePrivate } from './private-file.js';
+import { base64 } from '../files/json.js';
+import { removePrivate } from '../files/private-file.js';
+import { noKeyFile } from '../files/problems.js';
 import { chainFileName, readGroup, readShare, type ShareFileOptions, writeShare } from './share-files.js';
 
 export interface FurtherChain {
@@ -20,7 +21,7 @@ export interface FurtherChain {
  * share is there completely, or this can be done again.
  *
  * @param options - with the keys or the passphrase that open the share of `keyOf`
- * @throws KeystoreError as `readShare`; `KEY_FILE_EXISTS` if the chain has a share, or the public
+ * @throws Problem `key` as `readShare`; `KEY_FILE_EXISTS` if the chain has a share, or the public
  *   part of another key
  */
 export async function writeFurtherShare(
@@ -33,7 +34,7 @@ export async function writeFurtherShare(
   const share = await readShare({ ...options, chainId: keyOf, identifier, group }, frost);
   try {
     // The public part is written first. A crash may have left it alone.
-    if ((await groupKeyOf(directory, chainId)) === Buffer.from(group.groupKey).toString('base64'))
+    if ((await groupKeyOf(directory, chainId)) === base64(group.groupKey))
       await removePrivate([join(directory, `${chainFileName(chainId)}.json`)]);
     await writeShare(options, group, share);
   } finally {
@@ -43,10 +44,6 @@ export async function writeFurtherShare(
 
 /** Public key of a chain in base64. Undefined if its public part is missing or damaged. */
 export async function groupKeyOf(directory: string, chainId: string): Promise<string | undefined> {
-  try {
-    return Buffer.from((await readGroup(directory, chainId)).groupKey).toString('base64');
-  } catch (error) {
-    if (error instanceof KeystoreError) return undefined;
-    throw error;
-  }
+  const group = await readGroup(directory, chainId).catch(noKeyFile);
+  return group && base64(group.groupKey);
 }

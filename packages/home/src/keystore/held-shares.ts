@@ -7,7 +7,7 @@
 
 import { join } from 'node:path';
 import type { GroupPublic, SigningShare } from '@quorumsign/frost';
-import { readPrivateFolder, removePrivate, replacePrivateFolder } from './private-file.js';
+import { readPrivateFolder, removePrivate, replacePrivateFolder } from '../files/private-file.js';
 import {
   chainFileName,
   listShares,
@@ -42,7 +42,7 @@ async function heldFolders(directory: string): Promise<string[]> {
 /**
  * Writes a share that is not in use yet. One of the same chain that was there is replaced.
  *
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function holdShare(options: ShareFileOptions, { group, share, transcript }: HeldShare): Promise<void> {
   await replacePrivateFolder(heldShareFolder(options.directory, options.chainId), (building) =>
@@ -53,7 +53,7 @@ export async function holdShare(options: ShareFileOptions, { group, share, trans
 /**
  * Writes a share that is held among those of its epoch. Then it is not held any more.
  *
- * @throws KeystoreError `KEY_FILE_EXISTS` if that epoch has a share of the chain already
+ * @throws Problem `KEY_FILE_EXISTS` if that epoch has a share of the chain already
  */
 export async function useHeldShare(
   options: ShareFileOptions,
@@ -84,7 +84,7 @@ async function hasShare(folder: string, chainId: string): Promise<boolean> {
  * The chains of which shares are held for this epoch. Those of an earlier one are removed. A share
  * that was on its way into use when the process ended is either in use after this, or still held.
  *
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function listHeldShares(directory: string, epoch: EpochName): Promise<string[]> {
   const inUse = shareSetFolder(directory, epoch);
@@ -103,7 +103,7 @@ export async function listHeldShares(directory: string, epoch: EpochName): Promi
   return chainIds;
 }
 
-/** Removes all shares that are held. @throws KeystoreError */
+/** Removes all shares that are held. @throws Problem `key` */
 export async function removeHeldShares(directory: string): Promise<void> {
   await removePrivate(await heldFolders(directory));
 }

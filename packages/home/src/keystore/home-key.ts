@@ -7,15 +7,14 @@
  */
 
 import { join } from 'node:path';
-import { assertKnownVersion, versionLine } from '@quorumsign/base';
+import { assertKnownVersion, isProblem, Problem, versionLine } from '@quorumsign/base';
 import { Decrypter, Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { readKeyFile, replacePrivateFile, writePrivateFile } from '../files/private-file.js';
 import { addBackupKeys } from './backup-keys.js';
-import { KeystoreError } from './errors.js';
-import { readKeyFile, replacePrivateFile, writePrivateFile } from './private-file.js';
 
 export const HOME_KEY_FILE = 'home.key';
 /** log2 of scrypt's cost: the default of age. It takes about a second. */
-export const SCRYPT_WORK_FACTOR = 18;
+const SCRYPT_WORK_FACTOR = 18;
 
 export interface HomeKey {
   /** Secret: `AGE-SECRET-KEY-1…`. */
@@ -32,7 +31,7 @@ export interface HomeKeyOptions {
   readonly workFactor?: number | undefined;
 }
 
-/** Makes the key of a home that has none. @throws KeystoreError `KEY_FILE_EXISTS` */
+/** Makes the key of a home that has none. @throws Problem `KEY_FILE_EXISTS` */
 export async function createHomeKey(options: HomeKeyOptions): Promise<HomeKey> {
   const key = await generateHomeKey();
   await writePrivateFile(join(options.directory, HOME_KEY_FILE), await encryptWithPassphrase(key.identity, options));
@@ -54,7 +53,7 @@ export async function readHomeKey({ directory, passphrase }: HomeKeyOptions): Pr
   return await openHomeKey(file, await readKeyFile(file, true), passphrase);
 }
 
-/** @param file - for messages. @throws KeystoreError `KEY_FILE_LOCKED`; NewerFormatError */
+/** @param file - for messages. @throws Problem `KEY_FILE_LOCKED`, `NEWER_RELEASE` */
 export async function openHomeKey(file: string, content: Uint8Array, passphrase: string): Promise<HomeKey> {
   const decrypter = new Decrypter();
   decrypter.addPassphrase(passphrase);
@@ -63,14 +62,14 @@ export async function openHomeKey(file: string, content: Uint8Array, passphrase:
   return { identity, recipient: await identityToRecipient(identity) };
 }
 
-/** @throws KeystoreError `KEY_FILE_PERMISSIONS`, `KEY_FILE_UNUSABLE`; NewerFormatError */
+/** @throws Problem `KEY_FILE_PERMISSIONS`, `KEY_FILE_UNUSABLE`, `NEWER_RELEASE` */
 export async function hasHomeKey(directory: string): Promise<boolean> {
   const file = join(directory, HOME_KEY_FILE);
   try {
     assertKnownEncryption(file, await readKeyFile(file, true));
     return true;
   } catch (error) {
-    if (error instanceof KeystoreError && error.detail.code === 'KEY_FILE_MISSING') return false;
+    if (isProblem(error, 'KEY_FILE_MISSING')) return false;
     throw error;
   }
 }
@@ -96,7 +95,7 @@ export interface LockOptions {
   readonly workFactor?: number | undefined;
 }
 
-/** The version of an encrypted file is that of age, in its first line. @throws NewerFormatError */
+/** The version of an encrypted file is that of age, in its first line. @throws Problem `NEWER_RELEASE` */
 export function assertKnownEncryption(file: string, content: Uint8Array): void {
   const start = Buffer.from(content.subarray(0, 40)).toString('latin1');
   assertKnownVersion('encrypted', Number(/^age-encryption\.org\/v([0-9]+)\n/.exec(start)?.[1]), file);
@@ -122,7 +121,7 @@ export async function lockShare(
 
 /**
  * @param mistake - what the operator may have got wrong.
- * @throws KeystoreError `KEY_FILE_LOCKED`
+ * @throws Problem `KEY_FILE_LOCKED`
  */
 export async function unlockShare(
   file: string,
@@ -132,7 +131,9 @@ export async function unlockShare(
 ): Promise<Uint8Array> {
   const { homeKey, passphrase } = keys;
   if (homeKey === undefined && passphrase === undefined)
-    throw new KeystoreError({ code: 'KEY_FILE_LOCKED', file, problem: 'it is encrypted and no passphrase was given' });
+    throw new Problem('KEY_FILE_LOCKED', 'not decrypted (it is encrypted and no passphrase was given)', {
+      place: file,
+    });
   // The key of the home is open, so the passphrase is right.
   const isForAnother = homeKey !== undefined && !hasPassphrase(content);
   const decrypter = isForAnother ? decrypterOf(homeKey) : new Decrypter();
@@ -177,7 +178,7 @@ async function decrypt(
     const problem = isWrongKey(cause)
       ? `${mistake}, or the first lines of the file are damaged`
       : `it is damaged or cut off: ${message}`;
-    throw new KeystoreError({ code: 'KEY_FILE_LOCKED', file, problem }, { cause });
+    throw new Problem('KEY_FILE_LOCKED', `not decrypted (${problem})`, { place: file, cause });
   }
 }
 

@@ -1,7 +1,21 @@
+export {
+  assertWritable,
+  KEY_FILE_BYTES_MAX,
+  readSavedFile,
+  removePrivate,
+  replacePrivateFile,
+  syncFolder,
+  writePrivateFile,
+} from '../files/private-file.js';
+export { readHorcruxShard } from '../other-signers/horcrux-files.js';
+export { renderCometbftKey } from '../other-signers/render-keys.js';
+export { renderSignerState, type StateForm } from '../other-signers/render-state.js';
+export { importValidatorKey } from '../other-signers/validator-key.js';
+export { importValidatorState } from '../other-signers/validator-state.js';
 export { backupKeyProblem } from './backup-keys.js';
 export { listDiskShares } from './disk-shares.js';
+export { addressOf } from './ed25519.js';
 export { listAllShares, sharesWithPassphrase } from './encrypt-shares.js';
-export { KeystoreError } from './errors.js';
 export type { FurtherChain } from './further-chain.js';
 export { heldShareFolder } from './held-shares.js';
 export {
@@ -13,30 +27,17 @@ export {
   readHomeKey,
   unlockShare,
 } from './home-key.js';
-export { readHorcruxShard } from './horcrux-files.js';
 export {
   GIVE_OFFLINE_PASSPHRASE,
   type OfflineSeal,
-  openOfflineKey,
   parseBackupKey,
   readBackupKey,
+  readKeyText,
   readOfflineKey,
-  replaceOfflineKey,
   sealOfflineKey,
 } from './offline-key.js';
 export { type PreparedHomeKey, placeHomeKey, prepareHomeKey, readPreparedHomeKey } from './prepared-home-key.js';
-export {
-  assertWritable,
-  KEY_FILE_BYTES_MAX,
-  readSavedFile,
-  removePrivate,
-  replacePrivateFile,
-  syncFolder,
-  writePrivateFile,
-} from './private-file.js';
 export { finishKeyRemovals } from './remove-key.js';
-export { renderCometbftKey } from './render-signer-files.js';
-export { renderSignerState, type StateForm } from './render-signer-state.js';
 export { sealFile, unsealFile } from './sealed-file.js';
 export { openSeed, sealSeed } from './sealed-seed.js';
 export {
@@ -70,5 +71,3 @@ export {
   writeShareSet,
 } from './share-sets.js';
 export { removeSpentShares } from './spent-shares.js';
-export { addressOf, importValidatorKey } from './validator-key.js';
-export { importValidatorState } from './validator-state.js';

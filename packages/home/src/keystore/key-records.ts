@@ -3,11 +3,11 @@
  *
  * A *spare* is a second copy of a share, in the folder `@<chain>@<address>@<role>/` beside it. The
  * empty file `shares/@<chain>@<address>@removed` says that an operator has removed a key, in every
- * epoch. Releases up to 0.2.0 ignore both, because `@` is encoded in the names of chains' files.
+ * epoch. Neither can be taken for a chain's file, because `@` is encoded in the names of those.
  */
 
 import { join } from 'node:path';
-import { isThere, readFolder } from './private-file.js';
+import { isThere, readFolder } from '../files/private-file.js';
 import { chainFileName, chainIdOf } from './share-files.js';
 
 const RECORD = /^@(.+)@([0-9A-F]{40})@([a-z]+)$/;
@@ -25,7 +25,7 @@ export function recordPath(folder: string, { chainId, address, role }: Omit<KeyR
   return join(folder, `@${chainFileName(chainId)}@${address}@${role}`);
 }
 
-/** @param folder - the shares of an epoch. @throws KeystoreError */
+/** @param folder - the shares of an epoch. @throws Problem `key` */
 export async function listKeyRecords(folder: string): Promise<KeyRecord[]> {
   return (await readFolder(folder)).flatMap((name) => {
     const [, stem = '/', address = '', end] = RECORD.exec(name) ?? [];
@@ -34,7 +34,7 @@ export async function listKeyRecords(folder: string): Promise<KeyRecord[]> {
   });
 }
 
-/** @param directory - the `shares` folder of a home. @throws KeystoreError */
+/** @param directory - the `shares` folder of a home. @throws Problem `key` */
 export async function isKeyRemoved(directory: string, chainId: string, address: string | undefined): Promise<boolean> {
   return address !== undefined && (await isThere(recordPath(directory, { chainId, address, role: 'removed' })));
 }

@@ -4,10 +4,10 @@
  * all of them share, so that it opens alone, wherever it was put away.
  */
 
-import { assertKnownVersion, asUtf8, versionLine } from '@quorumsign/base';
+import { assertKnownVersion, asUtf8, Problem, readInput, versionLine } from '@quorumsign/base';
 import { identityToRecipient } from 'age-encryption';
-import { KeystoreError } from './errors.js';
-import { CHECK_THE_PATH, readSavedFile, replaceCheckedFile } from './private-file.js';
+import { CHECK_THE_PATH, KEY_FILE_BYTES_MAX, readSavedFile, replaceCheckedFile } from '../files/private-file.js';
+import { malformed } from '../files/problems.js';
 import { armorSealed, sealFile, unsealFile } from './sealed-file.js';
 
 /** Called only for a sealed file. @returns undefined if there is none to be had */
@@ -21,13 +21,13 @@ export interface OfflineSeal {
 export const GIVE_OFFLINE_PASSPHRASE = 'give --offline-passphrase-file FILE, or run this at a terminal';
 const NONE: OfflinePassphrase = async () => undefined;
 
-/** Reads a key in the clear or a sealed one. The file may be a pipe. @throws KeystoreError; NewerFormatError */
+/** Reads a key in the clear or a sealed one. The file may be a pipe. @throws Problem `key`, `NEWER_RELEASE` */
 export async function readOfflineKey(file: string, passphrase = NONE, remedy?: string): Promise<Buffer> {
   return await openOfflineKey(file, await readSavedFile(file, true, remedy), passphrase);
 }
 
-/** @param file - for messages. @throws KeystoreError `KEY_FILE_SEALED`, `KEY_FILE_MALFORMED`; NewerFormatError */
-export async function openOfflineKey(file: string, content: Buffer, passphrase: OfflinePassphrase): Promise<Buffer> {
+/** @param file - for messages. @throws Problem `KEY_FILE_SEALED`, `KEY_FILE_MALFORMED`, `NEWER_RELEASE` */
+async function openOfflineKey(file: string, content: Buffer, passphrase: OfflinePassphrase): Promise<Buffer> {
   const found = await unsealFile(file, content, { passphrase });
   if (found.kind === 'not-age') return asUtf8(content);
   if (found.kind === 'opened') {
@@ -40,13 +40,18 @@ export async function openOfflineKey(file: string, content: Buffer, passphrase: 
       found.kind === 'wrong'
         ? 'this is not the offline passphrase that seals it'
         : `it is sealed; ${GIVE_OFFLINE_PASSPHRASE}`;
-    throw new KeystoreError({ code: 'KEY_FILE_SEALED', file, problem });
+    throw new Problem('KEY_FILE_SEALED', problem, { place: file });
   }
   const problem =
     found.kind === 'damaged'
       ? 'this sealed file is cut off or changed; use another copy'
       : 'this file is encrypted to another key; decrypt it into a pipe: <(age -d -i KEY FILE)';
-  throw new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem });
+  throw malformed(file, problem);
+}
+
+/** Whatever its mode is: a sealed key needs none, and a clear one that others can read must be sealed all the more. */
+export async function readKeyText(file: string, passphrase?: string): Promise<string> {
+  return String(await openOfflineKey(file, await readInput(file, KEY_FILE_BYTES_MAX), async () => passphrase));
 }
 
 /** As text, which fits into a password manager and onto paper. */
@@ -58,7 +63,7 @@ export async function sealOfflineKey(key: string, seal: OfflineSeal): Promise<st
  * Writes a sealed key in place of a file that may have the only copy. The new file gets the name only
  * when the passphrase has opened it again from the disk.
  *
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function replaceOfflineKey(file: string, key: string, seal: OfflineSeal): Promise<void> {
   await replaceCheckedFile(file, await sealOfflineKey(key, seal), async (written) => {
@@ -71,7 +76,7 @@ export async function replaceOfflineKey(file: string, key: string, seal: Offline
  * Reads the private part of a backup key, as age-keygen writes it, or sealed. The file may be a pipe.
  *
  * @returns `identity` is secret
- * @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`, `KEY_FILE_SEALED`, `KEY_FILE_MALFORMED`
+ * @throws Problem `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`, `KEY_FILE_SEALED`, `KEY_FILE_MALFORMED`
  */
 export async function readBackupKey(
   file: string,
@@ -83,7 +88,7 @@ export async function readBackupKey(
   return await parseBackupKey(file, text);
 }
 
-/** @param file - for messages. @throws KeystoreError `KEY_FILE_MALFORMED` */
+/** @param file - for messages. @throws Problem `KEY_FILE_MALFORMED` */
 export async function parseBackupKey(file: string, text: string): ReturnType<typeof readBackupKey> {
   const lines = text.split('\n').map((line) => line.trim());
   const [identity, ...more] = lines.filter((line) => line !== '' && !line.startsWith('#'));
@@ -94,6 +99,6 @@ export async function parseBackupKey(file: string, text: string): ReturnType<typ
     // The cause is left out: it could show a part of the key.
     const problem =
       'this file does not hold exactly one private key of age (AGE-SECRET-KEY-1…), as age-keygen writes it';
-    throw new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem });
+    throw malformed(file, problem);
   }
 }

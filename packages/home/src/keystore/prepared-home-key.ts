@@ -9,6 +9,8 @@
 import { join } from 'node:path';
 import { FORMATS } from '@quorumsign/base';
 import { z } from 'zod';
+import { fields, parseVersioned, renderJson } from '../files/json.js';
+import { CHECK_THE_PATH, readKeyFile, writePrivateFile } from '../files/private-file.js';
 import { backupKeyProblem } from './backup-keys.js';
 import {
   encryptWithPassphrase,
@@ -17,8 +19,6 @@ import {
   type HomeKeyOptions,
   hasPassphrase,
 } from './home-key.js';
-import { fields, parseVersioned } from './json.js';
-import { CHECK_THE_PATH, readKeyFile, writePrivateFile } from './private-file.js';
 
 export interface PreparedHomeKey {
   /** Public: `age1…`. */
@@ -39,23 +39,23 @@ const preparedSchema = fields({
     .refine(hasPassphrase, LOCKED),
 });
 
-/** @returns the public key. @throws KeystoreError `KEY_FILE_EXISTS` */
+/** @returns the public key. @throws Problem `KEY_FILE_EXISTS` */
 export async function prepareHomeKey(file: string, lock: Omit<HomeKeyOptions, 'directory'>): Promise<string> {
   const { identity, recipient: publicKey } = await generateHomeKey();
   const lockedKey = Buffer.from(await encryptWithPassphrase(identity, lock)).toString('base64');
   const content = { version: FORMATS.preparedHomeKey.version, publicKey, lockedKey };
-  await writePrivateFile(file, `${JSON.stringify(content, undefined, 2)}\n`);
+  await writePrivateFile(file, renderJson(content));
   return publicKey;
 }
 
-/** @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_MALFORMED`; NewerFormatError */
+/** @throws Problem `KEY_FILE_MISSING`, `KEY_FILE_MALFORMED`, `NEWER_RELEASE` */
 export async function readPreparedHomeKey(file: string): Promise<PreparedHomeKey> {
   const content = await readKeyFile(file, false, CHECK_THE_PATH);
   const { publicKey, lockedKey } = parseVersioned('preparedHomeKey', file, content, preparedSchema);
   return { recipient: publicKey, locked: lockedKey };
 }
 
-/** @param directory - the `shares` folder of a new home. @throws KeystoreError `KEY_FILE_EXISTS` */
+/** @param directory - the `shares` folder of a new home. @throws Problem `KEY_FILE_EXISTS` */
 export async function placeHomeKey(directory: string, { locked }: PreparedHomeKey): Promise<void> {
   await writePrivateFile(join(directory, HOME_KEY_FILE), locked);
 }

@@ -7,10 +7,10 @@
 
 import { join } from 'node:path';
 import { nextKeyId } from '@quorumsign/sign-state';
+import { readPrivateFolder, removePrivate, replacePrivateFile, UNFINISHED } from '../files/private-file.js';
+import { mismatch } from '../files/problems.js';
 import { addressIn, epochsOnDisk, listDiskShares } from './disk-shares.js';
-import { KeystoreError } from './errors.js';
 import { listKeyRecords, recordPath } from './key-records.js';
-import { readPrivateFolder, removePrivate, replacePrivateFile, UNFINISHED } from './private-file.js';
 import { restoreKeys } from './restore-keys.js';
 import { removeSpentSeeds } from './seed-files.js';
 import { lookForShare } from './share-files.js';
@@ -24,7 +24,7 @@ import type { StaleKey } from './stale-keys.js';
  *
  * @param directory - the `shares` folder of a home
  * @param address - of the key that goes
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function removeKeyOfChain(directory: string, chainId: string, address: string): Promise<void> {
   await restoreKeys(directory);
@@ -41,8 +41,7 @@ export async function removeKeyOfChain(directory: string, chainId: string, addre
     (each) => [chainId, keyId].includes(each.chainId) && each.address === address,
   );
   if (left === undefined) return await removeSpentSeeds(directory, [address]);
-  const problem = "this share is kept, because the files of the chain's other key are missing or damaged";
-  throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file: left.file, problem });
+  throw mismatch(left.file, "this share is kept, because the files of the chain's other key are missing or damaged");
 }
 
 /**
@@ -50,7 +49,7 @@ export async function removeKeyOfChain(directory: string, chainId: string, addre
  * store's lock.
  *
  * @returns the files that were stale
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function finishKeyRemovals(directory: string): Promise<StaleKey[]> {
   for (const epoch of await epochsOnDisk(directory)) {

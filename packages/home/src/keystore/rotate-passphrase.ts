@@ -3,9 +3,10 @@
  * passphrase or key they would be lost.
  */
 
+import type { Problem } from '@quorumsign/base';
+import { mismatch } from '../files/problems.js';
 import { listDiskShares } from './disk-shares.js';
 import { encryptShares, openShares, readEncryptedShares, writeShares } from './encrypt-shares.js';
-import { KeystoreError } from './errors.js';
 import { removeHeldShares } from './held-shares.js';
 import { generateHomeKey, type HomeKey, type HomeKeyOptions, hasPassphrase, relockHomeKey } from './home-key.js';
 import { restoreKeys } from './restore-keys.js';
@@ -15,7 +16,7 @@ import { restoreKeys } from './restore-keys.js';
  * does.
  *
  * @param options - with the old passphrase, and the backup keys
- * @throws KeystoreError `KEY_FILE_LOCKED` for a wrong one; `KEY_FILE_MISSING`, `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_LOCKED` for a wrong one; `KEY_FILE_MISSING`, `KEY_FILE_UNUSABLE`
  */
 export async function rotatePassphrase(
   options: HomeKeyOptions & { readonly backup?: readonly string[] },
@@ -40,7 +41,7 @@ export async function rotatePassphrase(
  * are encrypted to it too, even if it is no longer among the backup keys.
  *
  * @param options - with the new passphrase; `backupKey` opens the shares
- * @throws KeystoreError `KEY_FILE_LOCKED` if it does not open all of them; `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_LOCKED` if it does not open all of them; `KEY_FILE_UNUSABLE`
  */
 export async function replaceHomeKey(
   options: HomeKeyOptions & { readonly backup: readonly string[]; readonly backupKey: HomeKey },
@@ -57,7 +58,6 @@ export async function replaceHomeKey(
   await writeShares(texts, { homeKey, backup: [...new Set([...backup, backupKey.recipient])] });
 }
 
-function inTheClear(directory: string): KeystoreError {
-  const problem = 'these shares are not encrypted, so they have no passphrase to change';
-  return new KeystoreError({ code: 'KEY_FILE_MISMATCH', file: directory, problem });
+function inTheClear(directory: string): Problem {
+  return mismatch(directory, 'these shares are not encrypted, so they have no passphrase to change');
 }

@@ -46,7 +46,7 @@ export function armorSealed(sealed: Uint8Array): string {
 /**
  * @param file - for messages
  * @param given - binary or as text
- * @throws NewerFormatError
+ * @throws Problem `NEWER_RELEASE`
  */
 export async function unsealFile(file: string, given: Uint8Array, keys: UnsealKeys): Promise<Unsealed> {
   const begin = Buffer.from(given.subarray(0, BEGIN_BYTES_MAX)).toString('latin1');

@@ -11,8 +11,8 @@ import { createPublicKey, hkdfSync, sign, verify } from 'node:crypto';
 import { assertKnownVersion, FORMATS } from '@quorumsign/base';
 import { clampedFromSecret } from '@quorumsign/frost';
 import { equalBytes } from '@quorumsign/sign-state';
-import { KeystoreError } from './errors.js';
-import { halfOf, privateKeyOf, publicKeyOf } from './seed.js';
+import { mismatch } from '../files/problems.js';
+import { halfOf, privateKeyOf, publicKeyOf } from './ed25519.js';
 
 const SEED_BYTES = 32;
 const SEED_AT = 1 + 32;
@@ -38,12 +38,11 @@ export function sealSeed(seed: Uint8Array): Uint8Array {
 /**
  * @param secretScalar - the group secret: canonical, 32 bytes, little-endian
  * @returns the seed of this public key. The caller wipes it
- * @throws KeystoreError `KEY_FILE_MISMATCH`; NewerFormatError; FrostError `SCALAR_MALFORMED`
+ * @throws Problem `KEY_FILE_MISMATCH`, `NEWER_RELEASE`; FrostError `SCALAR_MALFORMED`
  */
 export function openSeed(sealed: Uint8Array, secretScalar: Uint8Array, publicKey: Uint8Array): Uint8Array {
   assertKnownVersion('sealedSeed', sealed[0], ORIGIN);
-  const mismatch = (problem: string): Error => new KeystoreError({ code: 'KEY_FILE_MISMATCH', file: ORIGIN, problem });
-  if (!isSealedSeedOf(sealed, publicKey)) throw mismatch('it is damaged, or of another key');
+  if (!isSealedSeedOf(sealed, publicKey)) throw mismatch(ORIGIN, 'it is damaged, or of another key');
   // A copy, because `slice` of a Buffer would let the caller's scalar be changed and wiped.
   const scalar = Uint8Array.from(secretScalar);
   const clamped = clampedFromSecret(scalar);
@@ -51,7 +50,7 @@ export function openSeed(sealed: Uint8Array, secretScalar: Uint8Array, publicKey
   const seed = clamped && withPad(sealed.subarray(SEED_AT, SIGNATURE_AT), clamped, publicKey);
   if (seed !== undefined && equalBytes(publicKeyOf(seed), publicKey)) return seed;
   seed?.fill(0);
-  throw mismatch('this secret does not open it');
+  throw mismatch(ORIGIN, 'this secret does not open it');
 }
 
 /** Whether this key has signed it. `sealed` may be any bytes. */

@@ -2,21 +2,20 @@
  * `shares/sealed-seed-ADDRESS.json`: one file for each key that has a seed, whatever its epoch and
  * its chain ids are (ADR 40).
  *
- * The name is longer than any chain id. Releases up to 0.3.0 take it for the public part of a chain that
- * has no share. So they never read it, and their backups and restores carry it.
+ * The name has the form of a chain's public part, so backups and restores carry the file. It is longer than
+ * any chain id, so no chain can have it.
  */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FORMATS, NewerFormatError } from '@quorumsign/base';
+import { FORMATS, isMissing, isProblem } from '@quorumsign/base';
 import { z } from 'zod';
-import { base64Bytes } from './base64.js';
+import { base64Bytes, fields, parseVersioned } from '../files/json.js';
+import { readFolder, removePrivate, replacePrivateFile } from '../files/private-file.js';
+import { malformed } from '../files/problems.js';
 import { listDiskShares } from './disk-shares.js';
-import { KeystoreError } from './errors.js';
-import { fields, parseVersioned } from './json.js';
-import { readFolder, removePrivate, replacePrivateFile } from './private-file.js';
+import { addressOf } from './ed25519.js';
 import { isSealedSeedOf, keyOfSealedSeed, SEALED_SEED_BYTES } from './sealed-seed.js';
-import { addressOf } from './validator-key.js';
 
 const VERSION = FORMATS.sealedSeed.version;
 const schema = fields({ version: z.literal(VERSION, `expected ${VERSION}`), sealed: base64Bytes(SEALED_SEED_BYTES) });
@@ -33,11 +32,11 @@ export function renderSealedSeed(sealed: Uint8Array): string {
   return `${JSON.stringify({ version: VERSION, sealed: Buffer.from(sealed).toString('base64') })}\n`;
 }
 
-/** @param file - for messages. @returns a sealed seed that its key has signed. @throws KeystoreError; NewerFormatError */
+/** @param file - for messages. @returns a sealed seed that its key has signed. @throws Problem `key`, `NEWER_RELEASE` */
 export function parseSealedSeed(file: string, content: Uint8Array): Uint8Array {
   const { sealed } = parseVersioned('sealedSeed', file, content, schema);
   if (isSealedSeedOf(sealed, keyOfSealedSeed(sealed))) return sealed;
-  throw new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem: 'this sealed seed is damaged; copy it again' });
+  throw malformed(file, 'this sealed seed is damaged; copy it again');
 }
 
 /**
@@ -51,12 +50,12 @@ export async function findSealedSeed(directory: string, address: string): Promis
     const sealed = parseSealedSeed(file, await readFile(file));
     return addressOf(keyOfSealedSeed(sealed)) === address ? { kind: 'good', sealed } : { kind: 'damaged' };
   } catch (error) {
-    if (error instanceof NewerFormatError) return { kind: 'newer' };
-    return { kind: error instanceof Error && 'code' in error && error.code === 'ENOENT' ? 'missing' : 'damaged' };
+    if (isProblem(error, 'NEWER_RELEASE')) return { kind: 'newer' };
+    return { kind: isMissing(error) ? 'missing' : 'damaged' };
   }
 }
 
-/** The good ones, by address. @throws KeystoreError */
+/** The good ones, by address. @throws Problem `key` */
 export async function readSealedSeeds(directory: string): Promise<Map<string, Uint8Array>> {
   const seeds = new Map<string, Uint8Array>();
   for (const name of await readFolder(directory)) {
@@ -71,7 +70,7 @@ export async function readSealedSeeds(directory: string): Promise<Map<string, Ui
  * Stores the first offer that the key has signed. Only a damaged file is ever replaced.
  *
  * @returns whether a file was written
- * @throws KeystoreError `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_UNUSABLE`
  */
 export async function keepSealedSeed(
   directory: string,
@@ -92,7 +91,7 @@ export async function keepSealedSeed(
  * Removes the sealed seeds of those of these keys of which the home has no share left. A share
  * whose key is not known may be of any of them.
  *
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function removeSpentSeeds(directory: string, addresses: readonly string[]): Promise<void> {
   const names = new Set(await readFolder(directory));

@@ -4,19 +4,20 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isProblem } from '@quorumsign/base';
+import { FIRST_EPOCH } from '@quorumsign/core';
 import { type Frost, FrostError } from '@quorumsign/frost';
+import { malformed, noKeyFile } from '../files/problems.js';
 import { hasBackupKeys } from './backup-keys.js';
-import { KeystoreError } from './errors.js';
+import { addressOf } from './ed25519.js';
 import { HOME_KEY_FILE, type HomeKey, hasPassphrase, openHomeKey } from './home-key.js';
 import { unsealFile } from './sealed-file.js';
 import { chainFileName, chainIdOf, parsePublicPart, parseShare } from './share-files.js';
 import { EPOCH_FILE, type EpochName, epochOfFolder, parseEpoch } from './share-sets.js';
-import { addressOf } from './validator-key.js';
 
 /** Contents by their paths below `shares/`. */
 export type ShareCopy = ReadonlyMap<string, Uint8Array>;
 
-const FIRST_EPOCH: EpochName = { number: 1, name: '' };
 const HELD_FOLDER = /^@[^/]+@held$/;
 
 export interface CopiedShare {
@@ -61,7 +62,7 @@ export function isShareCopyPath(path: string): boolean {
   return isOfChain && HELD_FOLDER.test(folder);
 }
 
-/** No share is opened. @throws NewerFormatError */
+/** No share is opened. @throws Problem `NEWER_RELEASE` */
 export function listCopiedShares(copy: ShareCopy): CopiedShare[] {
   return [...copy].flatMap(([path, content]): CopiedShare[] => {
     const [, folder, stem = '/', kind] = /^(?:([^/]+)\/)?([^/]+)\.(age|share)$/.exec(path) ?? [];
@@ -76,7 +77,7 @@ export function listCopiedShares(copy: ShareCopy): CopiedShare[] {
 /**
  * Checks each share against its public part, its epoch and its holder.
  *
- * @throws NewerFormatError
+ * @throws Problem `NEWER_RELEASE`
  */
 export async function checkCopiedShares(
   copy: ShareCopy,
@@ -94,11 +95,11 @@ export async function checkCopiedShares(
       homeKey ??= homeKeyOf(copy, keys);
       found = await unsealFile(path, content, { ...keys, identity: (await homeKey)?.identity });
       // The key of the home opens every share that has no passphrase of its own.
-      if (found.kind === 'wrong') throw damaged(path, `${HOME_KEY_FILE} does not open it`);
+      if (found.kind === 'wrong') throw malformed(path, `${HOME_KEY_FILE} does not open it`);
     }
     if (found.kind === 'opened') return found.content;
     if ('needs' in found) return undefined;
-    throw damaged(path, 'it is damaged or cut off');
+    throw malformed(path, 'it is damaged or cut off');
   };
   const checked: CheckedShare[] = [];
   for (const each of listCopiedShares(copy)) {
@@ -113,7 +114,7 @@ export async function checkCopiedShares(
       if (text !== undefined) parseShare(path, text, { chainId, group, identifier }, frost).destroy();
       checked.push({ ...each, verdict: text === undefined ? 'locked' : 'good' });
     } catch (error) {
-      if (!(error instanceof KeystoreError || error instanceof FrostError)) throw error;
+      if (!(isProblem(error, 'key') || error instanceof FrostError)) throw error;
       checked.push({ ...each, verdict: 'damaged', problem: error.message });
     }
   }
@@ -125,10 +126,7 @@ async function homeKeyOf(copy: ShareCopy, keys: CopyKeys): Promise<HomeKey | und
   const passphrase = await keys.passphrase();
   const content = copy.get(HOME_KEY_FILE);
   if (passphrase === undefined || content === undefined) return undefined;
-  return await openHomeKey(HOME_KEY_FILE, content, passphrase).catch((error: unknown) => {
-    if (error instanceof KeystoreError) return undefined;
-    throw error;
-  });
+  return await openHomeKey(HOME_KEY_FILE, content, passphrase).catch(noKeyFile);
 }
 
 /** @returns undefined if the copy does not say it: the epoch has ended, or the key is still being made */
@@ -139,7 +137,7 @@ function identifierOf(copy: ShareCopy, { path, epoch }: CopiedShare, holder: Hol
   const content = copy.get(file);
   if (content === undefined) return undefined;
   const own = parseEpoch(file, content, epoch).members.find(({ name }) => name === holder.cosigner);
-  if (own === undefined) throw damaged(file, `${holder.cosigner} is not among the members of this epoch`);
+  if (own === undefined) throw malformed(file, `${holder.cosigner} is not among the members of this epoch`);
   return own.identifier;
 }
 
@@ -147,8 +145,7 @@ function addressIn(copy: ShareCopy, path: string, chainId: string): string | und
   try {
     return addressOf(publicPartOf(copy, path, chainId).group.groupKey);
   } catch (error) {
-    if (error instanceof KeystoreError) return undefined;
-    throw error;
+    return noKeyFile(error);
   }
 }
 
@@ -163,10 +160,6 @@ function beside(path: string, name: string): string {
 
 function contentOf(copy: ShareCopy, path: string): Uint8Array {
   const content = copy.get(path);
-  if (content === undefined) throw damaged(path, 'it is missing');
+  if (content === undefined) throw malformed(path, 'it is missing');
   return content;
-}
-
-function damaged(file: string, problem: string): KeystoreError {
-  return new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem });
 }

@@ -12,14 +12,11 @@
  */
 
 import { join } from 'node:path';
-import { FORMATS } from '@quorumsign/base';
+import { FORMATS, Problem } from '@quorumsign/base';
 import { type Frost, FrostError, type GroupPublic, type SigningShare } from '@quorumsign/frost';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
-import { base64Bytes } from './base64.js';
-import { KeystoreError } from './errors.js';
-import { type LockOptions, lockShare, unlockShare } from './home-key.js';
-import { fields, parseVersioned, shortText, wholeNumber } from './json.js';
+import { base64, base64Bytes, fields, parseVersioned, renderJson, shortText, wholeNumber } from '../files/json.js';
 import {
   assertPrivateFolder,
   COPY_THE_FILE,
@@ -27,7 +24,9 @@ import {
   readKeyFile,
   readPrivateFolder,
   writePrivateFile,
-} from './private-file.js';
+} from '../files/private-file.js';
+import { malformed, mismatch } from '../files/problems.js';
+import { type LockOptions, lockShare, unlockShare } from './home-key.js';
 
 /** Stands in the public part if the shares were shards of Horcrux, and each has to be imported. */
 const HORCRUX = 'horcrux';
@@ -77,7 +76,7 @@ export function chainFileName(chainId: string): string {
  * Writes both files; neither may exist.
  *
  * @param transcript - see {@link PublicPart}
- * @throws KeystoreError `KEY_FILE_EXISTS`
+ * @throws Problem `KEY_FILE_EXISTS`
  */
 export async function writeShare(
   options: ShareFileOptions,
@@ -93,14 +92,24 @@ export async function writeShare(
 /**
  * Writes the share beside a public part that is there already.
  *
- * @throws KeystoreError `KEY_FILE_EXISTS`
+ * @throws Problem `KEY_FILE_EXISTS`
  */
 export async function writeShareAlone(
   options: ShareFileOptions,
   group: GroupPublic,
   share: SigningShare,
 ): Promise<void> {
+  const { content, isEncrypted } = await renderShare(options, group, share);
   const name = join(options.directory, chainFileName(options.chainId));
+  await writePrivateFile(`${name}.${isEncrypted ? 'age' : 'share'}`, content);
+}
+
+/** The content of `<chain>.age` or `<chain>.share`. */
+export async function renderShare(
+  options: Omit<ShareFileOptions, 'directory'>,
+  group: GroupPublic,
+  share: SigningShare,
+): Promise<{ content: Uint8Array | string; isEncrypted: boolean }> {
   const secret = share.exportBytes();
   const text = JSON.stringify({
     version: FORMATS.share.version,
@@ -112,20 +121,29 @@ export async function writeShareAlone(
   });
   secret.fill(0);
   const locked = await lockShare(text, options);
-  await writePrivateFile(locked === undefined ? `${name}.share` : `${name}.age`, locked ?? text);
+  return { content: locked ?? text, isEncrypted: locked !== undefined };
 }
 
 /**
  * Writes the public part.
  *
  * @param origin - see {@link PublicPart}
- * @throws KeystoreError `KEY_FILE_EXISTS`
+ * @throws Problem `KEY_FILE_EXISTS`
  */
 export async function writeGroup(
   { directory, chainId }: Pick<ShareFileOptions, 'directory' | 'chainId'>,
   group: GroupPublic,
   origin: Partial<Omit<PublicPart, 'group'>> = {},
 ): Promise<void> {
+  await writePrivateFile(join(directory, `${chainFileName(chainId)}.json`), renderGroup(chainId, group, origin));
+}
+
+/** The content of `<chain>.json`. */
+export function renderGroup(
+  chainId: string,
+  group: GroupPublic,
+  origin: Partial<Omit<PublicPart, 'group'>> = {},
+): string {
   const { epoch, threshold, groupKey, commitments, verificationShares } = group;
   const shown = {
     version: FORMATS.publicPart.version,
@@ -138,13 +156,13 @@ export async function writeGroup(
     dealtBy: origin.dealtBy,
     transcript: origin.transcript && base64(origin.transcript),
   };
-  await writePrivateFile(join(directory, `${chainFileName(chainId)}.json`), `${JSON.stringify(shown, undefined, 2)}\n`);
+  return renderJson(shown);
 }
 
 /**
  * Reads the public part. The caller checks the points (`Frost.checkGroup`).
  *
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function readGroup(directory: string, chainId: string): Promise<GroupPublic> {
   return (await readPublicPart(directory, chainId)).group;
@@ -161,34 +179,30 @@ export interface PublicPart {
   readonly dealtBy: typeof HORCRUX | undefined;
 }
 
-/** The same as {@link readGroup}, with where the key comes from. @throws KeystoreError */
+/** The same as {@link readGroup}, with where the key comes from. @throws Problem `key` */
 export async function readPublicPart(directory: string, chainId: string): Promise<PublicPart> {
   const file = join(directory, `${chainFileName(chainId)}.json`);
   return parsePublicPart(file, await readKeyFile(file, false), chainId);
 }
 
-/** @param file - for messages. @throws KeystoreError; NewerFormatError */
+/** @param file - for messages. @throws Problem `key`, `NEWER_RELEASE` */
 export function parsePublicPart(file: string, content: Uint8Array, chainId: string): PublicPart {
   const read = parseVersioned('publicPart', file, content, groupSchema);
-  if (read.chainId !== chainOfKeyId(chainId)) {
-    const problem = `this file is of chain ${read.chainId}, not of ${chainId}`;
-    throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
-  }
+  if (read.chainId !== chainOfKeyId(chainId))
+    throw mismatch(file, `this file is of chain ${read.chainId}, not of ${chainId}`);
   const { epoch, threshold, groupKey, commitments, transcript, dealtBy } = read;
   const verificationShares = new Map(read.verificationShares.map(({ identifier, share }) => [identifier, share]));
   const identifiers = read.verificationShares.map(({ identifier }) => identifier);
   // A damaged identifier may equal another one. The map would then silently become a smaller group.
-  if (identifiers.some((each, at) => each <= (identifiers[at - 1] ?? 0))) {
-    const problem = `expected ascending identifiers, found ${identifiers.join(', ')}`;
-    throw new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem });
-  }
+  if (identifiers.some((each, at) => each <= (identifiers[at - 1] ?? 0)))
+    throw malformed(file, `expected ascending identifiers, found ${identifiers.join(', ')}`);
   return { group: { epoch, threshold, identifiers, groupKey, commitments, verificationShares }, transcript, dealtBy };
 }
 
 /**
  * Whether the share of a chain is still a shard of Horcrux, which has to be imported.
  *
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function isShareAwaited(directory: string, chainId: string): Promise<boolean> {
   if ((await sharesOf(directory, chainId)).length > 0) return false;
@@ -207,7 +221,7 @@ export interface ShareEntry {
  * The shares in a folder, ordered by file name. No share is opened, and files with other names are
  * ignored.
  *
- * @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`, `KEY_FILE_MISMATCH` (two shares
+ * @throws Problem `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`, `KEY_FILE_MISMATCH` (two shares
  *   of one chain)
  */
 export async function listShares(directory: string): Promise<ShareEntry[]> {
@@ -228,7 +242,7 @@ export async function listShares(directory: string): Promise<ShareEntry[]> {
  * The share of one chain, if there is one. It lists no folder, so a start that looks for each of
  * many chains stays quick.
  *
- * @throws KeystoreError as {@link listShares}
+ * @throws Problem `key` as {@link listShares}
  */
 export async function lookForShare(directory: string, chainId: string): Promise<ShareEntry | undefined> {
   const [found, other] = await sharesOf(directory, chainId);
@@ -246,25 +260,15 @@ async function sharesOf(directory: string, chainId: string): Promise<ShareEntry[
   return found;
 }
 
-function twoShares(one: ShareEntry, file: string): KeystoreError {
-  const problem = `chain ${one.chainId} has a second share, ${one.file}; move the one that is not in use away`;
-  return new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
-}
-
-/**
- * Whether the share of a chain is encrypted.
- *
- * @throws KeystoreError as {@link listShares}; `KEY_FILE_MISSING`
- */
-export async function isShareEncrypted(directory: string, chainId: string): Promise<boolean> {
-  return (await findShare(directory, chainId)).encrypted;
+function twoShares(one: ShareEntry, file: string): Problem {
+  return mismatch(file, `chain ${one.chainId} has a second share, ${one.file}; move the one that is not in use away`);
 }
 
 /**
  * Reads the share and checks that it belongs to the public part and to this holder.
  *
  * @param options - without an identifier, the share may be of any holder of the group
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function readShare(
   options: ShareFileOptions & { readonly identifier: number | undefined; readonly group: GroupPublic },
@@ -278,7 +282,7 @@ export async function readShare(
 /**
  * @param file - for messages
  * @param text - in the clear. It is wiped
- * @throws KeystoreError; NewerFormatError
+ * @throws Problem `key`, `NEWER_RELEASE`
  */
 export function parseShare(
   file: string,
@@ -303,7 +307,7 @@ export function parseShare(
   } catch (error) {
     if (!(error instanceof FrostError)) throw error;
     const problem = `this share does not match its public part: it is another one, or damaged (${error.message})`;
-    throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem }, { cause: error });
+    throw mismatch(file, problem, error);
   } finally {
     read.share.fill(0);
   }
@@ -312,13 +316,13 @@ export function parseShare(
 /**
  * Finds the share of a chain without opening it.
  *
- * @throws KeystoreError as {@link listShares}; `KEY_FILE_MISSING`
+ * @throws Problem `key` as {@link listShares}; `KEY_FILE_MISSING`
  */
 export async function findShare(directory: string, chainId: string): Promise<ShareEntry> {
   const found = await lookForShare(directory, chainId);
   if (found !== undefined) return found;
   const file = join(directory, `${chainFileName(chainId)}.age`);
-  throw new KeystoreError({ code: 'KEY_FILE_MISSING', file, remedy: COPY_THE_FILE });
+  throw new Problem('KEY_FILE_MISSING', `no such file; ${COPY_THE_FILE}`, { place: file });
 }
 
 /** Compares what the share says with the public part and the configuration. */
@@ -332,7 +336,7 @@ function checkBelongs(
   for (const key of ['chainId', 'epoch', 'identifier', 'groupKey'] as const) {
     if (expected[key] === found[key]) continue;
     const problem = `this share has ${key} ${found[key]}, but the configuration and ${chainFileName(expected.chainId)}.json say ${expected[key]}`;
-    throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
+    throw mismatch(file, problem);
   }
 }
 
@@ -347,8 +351,4 @@ export function chainIdOf(name: string): string | undefined {
   } catch {
     return undefined; // invalid percent-encoding, so not our file
   }
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('base64');
 }

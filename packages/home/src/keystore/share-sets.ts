@@ -10,8 +10,7 @@ import { basename, join } from 'node:path';
 import { FORMATS } from '@quorumsign/base';
 import type { GroupPublic, SigningShare } from '@quorumsign/frost';
 import { z } from 'zod';
-import { KeystoreError } from './errors.js';
-import { fields, parseVersioned, shortText, wholeNumber } from './json.js';
+import { fields, parseVersioned, renderJson, shortText, wholeNumber } from '../files/json.js';
 import {
   readKeyFile,
   readPrivateFolder,
@@ -19,8 +18,9 @@ import {
   replacePrivateFolder,
   UNFINISHED,
   writePrivateFile,
-} from './private-file.js';
-import { mapSeveral } from './several.js';
+} from '../files/private-file.js';
+import { mismatch } from '../files/problems.js';
+import { mapSeveral } from '../files/several.js';
 import { chainFileName, listShares, type ShareFileOptions, writeShare } from './share-files.js';
 
 const VERSION = FORMATS.epoch.version;
@@ -79,27 +79,27 @@ export function epochOfFolder(folderName: string): EpochName | undefined {
 /**
  * The epochs after the first whose shares this home has, in the order of their numbers.
  *
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function listEpochs(directory: string): Promise<EpochDescription[]> {
   const epochs: EpochDescription[] = [];
   for (const folder of await readPrivateFolder(directory)) {
-    const [, number, name] = FOLDER.exec(folder) ?? [];
-    if (number === undefined || name === undefined) continue;
+    const epoch = epochOfFolder(folder);
+    if (epoch === undefined) continue;
     // Without this file, the epoch is over or has not come yet. Its shares are not in use.
     if (!(await readPrivateFolder(join(directory, folder))).includes(EPOCH_FILE)) continue;
     const file = join(directory, folder, EPOCH_FILE);
-    epochs.push(parseEpoch(file, await readKeyFile(file, false), { number: Number(number), name }));
+    epochs.push(parseEpoch(file, await readKeyFile(file, false), epoch));
   }
   return epochs.sort((a, b) => a.epoch.number - b.epoch.number);
 }
 
-/** @param file - for messages. @throws KeystoreError; NewerFormatError */
+/** @param file - for messages. @throws Problem `key`, `NEWER_RELEASE` */
 export function parseEpoch(file: string, content: Uint8Array, { number, name }: EpochName): EpochDescription {
   const { epoch, version: _, ...read } = parseVersioned('epoch', file, content, epochSchema);
   if (epoch !== number || read.name !== name) {
     const problem = `this file is of epoch ${epoch} (${read.name}), but the name of its directory says ${number} (${name})`;
-    throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
+    throw mismatch(file, problem);
   }
   const { cluster, threshold, members, recoveredFrom: from, restored } = read;
   const recoveredFrom = from?.map((each) => ({ number: each.epoch, name: each.name }));
@@ -109,7 +109,7 @@ export function parseEpoch(file: string, content: Uint8Array, { number, name }: 
 /**
  * Writes the shares of an epoch. They replace any earlier files of this epoch.
  *
- * @throws KeystoreError `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_UNUSABLE`
  */
 export async function writeShareSet(
   { directory, ...lock }: Omit<ShareFileOptions, 'chainId'>,
@@ -128,7 +128,7 @@ export async function writeShareSet(
  * Copies shares, as they are, to another epoch. That epoch keeps the shares that it already has.
  *
  * @param from - epochs with the same shares, but perhaps of other chains
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function copyShareSet(
   directory: string,
@@ -158,7 +158,7 @@ async function writeDescription(
 ): Promise<void> {
   const recoveredFrom = from?.map((each) => ({ epoch: each.number, name: each.name }));
   const content = { version: VERSION, cluster, epoch, name, threshold, members, recoveredFrom, restored };
-  await writePrivateFile(join(folder, EPOCH_FILE), `${JSON.stringify(content, undefined, 2)}\n`);
+  await writePrivateFile(join(folder, EPOCH_FILE), renderJson(content));
 }
 
 function shareFileNames(chainIds: readonly string[]): string[] {
@@ -169,7 +169,7 @@ function shareFileNames(chainIds: readonly string[]): string[] {
  * Removes the files of these chains in one folder, each secret before the file that describes it.
  * `spent-shares.ts` decides which shares may go.
  *
- * @throws KeystoreError `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_UNUSABLE`
  */
 export async function removeShareFiles(folder: string, chainIds: readonly string[]): Promise<void> {
   await removePrivate(shareFileNames(chainIds).map((name) => join(folder, name)));
@@ -179,7 +179,7 @@ export async function removeShareFiles(folder: string, chainIds: readonly string
  * Removes shares that were being written when the process was killed, and the folder of an epoch
  * whose removal was almost over.
  *
- * @throws KeystoreError `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_UNUSABLE`
  */
 export async function removeUnfinishedShareSets(directory: string): Promise<void> {
   const unfinished: string[] = [];

@@ -3,9 +3,6 @@
 import { dirname, extname, join } from 'node:path';
 import type { GroupPublic } from '@quorumsign/frost';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import { addressIn } from './disk-shares.js';
-import { KeystoreError } from './errors.js';
-import { type KeyRecord, listKeyRecords, recordPath } from './key-records.js';
 import {
   isThere,
   readKeyFile,
@@ -14,10 +11,14 @@ import {
   replacePrivateFile,
   replacePrivateFolder,
   UNFINISHED,
-} from './private-file.js';
+} from '../files/private-file.js';
+import { noKeyFile } from '../files/problems.js';
+import { mayBeRotatedUnrecorded } from '../migrate/old-fields.js';
+import { addressIn } from './disk-shares.js';
+import { addressOf } from './ed25519.js';
+import { type KeyRecord, listKeyRecords, recordPath } from './key-records.js';
 import { chainFileName } from './share-files.js';
 import { type EpochName, SHARE_FILES, shareSetFolder } from './share-sets.js';
-import { addressOf } from './validator-key.js';
 
 /** Where the files of one share are. */
 export interface SharePlace {
@@ -33,11 +34,10 @@ export interface OpenedKey {
 }
 
 /**
- * Gives a spare to each key that may have had a predecessor. Release 0.2.0 leaves no trace of a
- * finished rotation among the shares, so that includes every key which the cosigners made together.
+ * Gives a spare to each key that may have had a predecessor.
  *
  * @param keys - just opened or written, so that a damaged file never replaces a good spare
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function keepSpares(directory: string, epoch: EpochName, keys: readonly OpenedKey[]): Promise<void> {
   const folder = shareSetFolder(directory, epoch);
@@ -45,7 +45,8 @@ export async function keepSpares(directory: string, epoch: EpochName, keys: read
   for (const { chainId: keyId, group, transcript } of keys) {
     const [chainId, address] = [chainOfKeyId(keyId), addressOf(group.groupKey)];
     const role = keyId === chainId ? 'key' : 'next';
-    if (role === 'key' && transcript === undefined && !records.some((each) => each.chainId === chainId)) continue;
+    const isRotated = records.some((each) => each.chainId === chainId) || mayBeRotatedUnrecorded({ transcript });
+    if (role === 'key' && !isRotated) continue;
     if ((await addressIn(folder, keyId)) !== address) continue;
     const spare = { folder: recordPath(folder, { chainId, address, role }), keyId: chainId };
     await ((await isThere(spare.folder))
@@ -54,7 +55,7 @@ export async function keepSpares(directory: string, epoch: EpochName, keys: read
   }
 }
 
-/** The spare appears whole or not at all. One that is there stays as it is. @throws KeystoreError */
+/** The spare appears whole or not at all. One that is there stays as it is. @throws Problem `key` */
 export async function makeSpare(from: SharePlace, address: string, role: KeyRecord['role']): Promise<void> {
   const chainId = chainOfKeyId(from.keyId);
   const path = recordPath(from.folder, { chainId, address, role });
@@ -68,7 +69,8 @@ export async function copyShareOver(from: SharePlace, to: SharePlace): Promise<v
     const [source, target] = [fileAt(from, kind), fileAt(to, kind)];
     if (await isThere(source)) {
       const content = await readKeyFile(source, kind !== 'json');
-      if (!(await readIfUsable(target))?.equals(content)) await replacePrivateFile(target, content);
+      if (!(await readKeyFile(target, false).catch(noKeyFile))?.equals(content))
+        await replacePrivateFile(target, content);
     } else if (await isThere(target)) await removePrivate([target]);
   }
 }
@@ -77,7 +79,7 @@ export function fileAt({ folder, keyId }: SharePlace, kind: string): string {
   return join(folder, `${chainFileName(keyId)}.${kind}`);
 }
 
-/** For each share file, the files of spares with the same content. @throws KeystoreError */
+/** For each share file, the files of spares with the same content. @throws Problem `key` */
 export async function findSpareFiles(files: readonly string[]): Promise<Map<string, string[]>> {
   const found = new Map<string, string[]>();
   for (const folder of new Set(files.map((file) => dirname(file)))) {
@@ -87,8 +89,8 @@ export async function findSpareFiles(files: readonly string[]): Promise<Map<stri
       if (role === 'removed') continue;
       for (const file of files.filter((each) => each.startsWith(join(folder, chainFileName(chainId))))) {
         const spare = fileAt({ folder: path, keyId: chainId }, extname(file).slice(1));
-        const content = await readIfUsable(spare);
-        if (content && (await readIfUsable(file))?.equals(content))
+        const content = await readKeyFile(spare, false).catch(noKeyFile);
+        if (content && (await readKeyFile(file, false).catch(noKeyFile))?.equals(content))
           found.set(file, [...(found.get(file) ?? []), spare]);
       }
     }
@@ -96,18 +98,9 @@ export async function findSpareFiles(files: readonly string[]): Promise<Map<stri
   return found;
 }
 
-/** It loses its name first, so that half a spare is never put in place of a share. @throws KeystoreError */
+/** It loses its name first, so that half a spare is never put in place of a share. @throws Problem `key` */
 export async function removeSpare({ path }: KeyRecord): Promise<void> {
   await removePrivate([`${path}${UNFINISHED}`]);
   await renamePrivate(path, `${path}${UNFINISHED}`);
   await removePrivate([`${path}${UNFINISHED}`]);
-}
-
-async function readIfUsable(file: string): Promise<Buffer | undefined> {
-  try {
-    return await readKeyFile(file, false);
-  } catch (error) {
-    if (error instanceof KeystoreError) return undefined;
-    throw error;
-  }
 }

@@ -8,10 +8,10 @@
  */
 
 import { join } from 'node:path';
+import { readPrivateFolder, removePrivate, UNFINISHED } from '../files/private-file.js';
 import { type DiskShare, epochsOnDisk, listDiskShares } from './disk-shares.js';
 import { removeHeldShares } from './held-shares.js';
 import { listKeyRecords } from './key-records.js';
-import { readPrivateFolder, removePrivate, UNFINISHED } from './private-file.js';
 import { restoreKeys } from './restore-keys.js';
 import { removeSpentSeeds } from './seed-files.js';
 import {
@@ -38,7 +38,7 @@ export function isSpent({ address }: Pick<DiskShare, 'address'>, safe: readonly 
  * @param chainIds - the chains of this epoch whose keys were passed on
  * @param inUse - the epochs whose shares the cosigner still needs. If it is given, the spent shares
  *   of all other earlier epochs are removed too: t of them would still be the key
- * @throws KeystoreError `KEY_FILE_UNUSABLE`
+ * @throws Problem `KEY_FILE_UNUSABLE`
  */
 export async function removeShareSet(
   directory: string,
@@ -76,7 +76,7 @@ export async function removeShareSet(
  *
  * @param safe - as of {@link isSpent}
  * @returns the shares that are kept
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function removeSpentShares(directory: string, safe: readonly string[]): Promise<DiskShare[]> {
   await restoreKeys(directory);

@@ -5,9 +5,9 @@
 
 import { join } from 'node:path';
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
+import { isThere, readFolder } from '../files/private-file.js';
 import { addressIn } from './disk-shares.js';
 import { type KeyRecord, listKeyRecords } from './key-records.js';
-import { isThere, readFolder } from './private-file.js';
 import { epochOfFolder, SHARE_FILES } from './share-sets.js';
 import { fileAt, type SharePlace } from './spare-shares.js';
 
@@ -35,7 +35,7 @@ export interface ChainKeys {
 /**
  * @param directory - the `shares` folder of a home
  * @returns for each chain with records: the keys that it should have, and the files that differ
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function surveyKeys(directory: string): Promise<(ChainKeys & { readonly stale: StaleKey[] })[]> {
   const all = await readChains(directory);
@@ -53,7 +53,7 @@ export async function surveyKeys(directory: string): Promise<(ChainKeys & { read
   });
 }
 
-/** For each stale file, the file to read in its place; undefined: none. Either may be missing. @throws KeystoreError */
+/** For each stale file, the file to read in its place; undefined: none. Either may be missing. @throws Problem `key` */
 export async function staleFileSources(directory: string): Promise<Map<string, string | undefined>> {
   const stale = (await surveyKeys(directory)).flatMap((each) => each.stale);
   return new Map(

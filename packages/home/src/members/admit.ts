@@ -4,29 +4,23 @@
  * newcomers get theirs from the others.
  */
 
-import { mkdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { Problem, usageError } from '@quorumsign/base';
-import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign/core';
-import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/net/pki';
-import { readClusterAuthority } from '../certs/cluster-authority.js';
-import { type ChangeFile, readChangeFile, renderChangeFile } from '../change-file.js';
-import { assertPlaceForHomes } from '../checks/check-file-system.js';
+import { usageError } from '@quorumsign/base';
+import type { EpochChange, EpochMember } from '@quorumsign/core';
+import { type CertificateWithKey, readNodeCertificates } from '@quorumsign/net/pki';
+import { readClusterAuthority } from '../certs/pem-files.js';
+import { assertPlaceForHomes } from '../checks/file-system.js';
 import type { HomeContext } from '../context.js';
 import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js';
-import { checkObjectName, turnIntoSecrets } from '../create/helm-secrets.js';
-import { renderNewcomerValues } from '../create/helm-values.js';
-import { lockHome } from '../create/write-cluster.js';
-import { homePaths } from '../home-paths.js';
-import type { ShareLocks } from '../keys/share-locks.js';
+import { checkObjectName, renderNewcomerValues, turnIntoSecrets } from '../create/helm.js';
+import { makeHomeForCopying } from '../create/new-home.js';
+import { writePrivateFile } from '../files/private-file.js';
+import { badFile } from '../files/problems.js';
+import type { ShareLocks } from '../key-commands/home-key.js';
 import type { OfflinePassphrase } from '../keystore/offline-key.js';
 import type { PreparedHomeKey } from '../keystore/prepared-home-key.js';
-import { writePrivateFile } from '../keystore/private-file.js';
-import { writeNodeIdentity } from '../node-identity.js';
-import { createHomeStore } from '../state/offline-store.js';
+import { type ChangeFile, readChangeFile, renderChangeFile } from './change-file.js';
 import { renderNewcomerConfig, settingsToCheck } from './newcomer-config.js';
-
-const NODE_IDENTITY_BYTES = 32;
 
 export interface AdmissionRequest {
   /** The file of the change. */
@@ -73,7 +67,7 @@ export async function planAdmission(request: AdmissionRequest): Promise<Admissio
 
 /**
  * @returns the settings that the operator must check, because the proposer has chosen them
- * @throws Problem `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`; KeystoreError, PkiError, StoreError
+ * @throws Problem `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`, `key`, `certificate`, `store`
  */
 export async function admitNewcomers(
   context: HomeContext,
@@ -93,18 +87,17 @@ export async function admitNewcomers(
     for (const newcomer of newcomers) {
       const { name } = newcomer;
       const listen = http.find((each) => each.name === name) ?? http.find((each) => each.name === undefined);
-      const made = {
-        admitted,
-        newcomer,
+      const config = renderNewcomerConfig(admitted, newcomer, listen?.address);
+      await makeHomeForCopying(context, join(building, name), {
+        cluster: admitted.change.cluster,
+        cosigner: name,
         authority,
-        summary,
+        config,
         lock: homeKeys?.get(name) ?? passphrase,
-        httpListen: listen?.address,
-      };
-      await writeHome(join(building, name), made, context);
+        admission: renderChangeFile(admitted, summary),
+      });
       onWritten(name);
       if (!isHelm) continue;
-      const config = await readFile(homePaths(join(building, name)).config, 'utf8');
       await turnIntoSecrets(building, name, context.now());
       // A cosigner that comes back has its values already.
       if (isNewName(newcomer, admitted.change))
@@ -118,7 +111,7 @@ export async function admitNewcomers(
 function assertUnaltered(path: string, found: string, expected: string): void {
   if (expected.toLowerCase() === found) return;
   const problem = `its SHA-256 is ${found}, not ${expected}; the file was altered, or is of another change. Copy it again. Nothing was written`;
-  throw new Problem({ code: 'FILE', path, problem });
+  throw badFile(path, problem);
 }
 
 /** The members would refuse a certificate of another authority, but only when its machine runs. */
@@ -142,34 +135,4 @@ function newcomersOf({ members, fromMembers }: EpochChange): EpochMember[] {
   const stays = ({ name, identifier }: EpochMember) =>
     fromMembers.some((member) => member.name === name && member.identifier === identifier);
   return members.filter((member) => !stays(member));
-}
-
-interface NewHome {
-  readonly admitted: ChangeFile;
-  readonly newcomer: EpochMember;
-  readonly authority: CertificateWithKey;
-  readonly summary: string;
-  /** Its own key, or a passphrase for a new one. */
-  readonly lock: PreparedHomeKey | string | undefined;
-  readonly httpListen: string | undefined;
-}
-
-async function writeHome(
-  home: string,
-  { admitted, newcomer, authority, summary, lock, httpListen }: NewHome,
-  context: HomeContext,
-): Promise<void> {
-  const { cluster } = admitted.change;
-  const { name } = newcomer;
-  const paths = homePaths(home);
-  await mkdir(paths.shares, { recursive: true, mode: 0o700 });
-  const leaf = await issueCosignerCertificate({ authority, cluster, cosigner: name, now: context.now() });
-  await writePrivateFile(join(paths.tls, 'ca.pem'), authority.certificatePem);
-  await writePrivateFile(join(paths.tls, 'cert.pem'), leaf.certificatePem);
-  await writePrivateFile(join(paths.tls, 'key.pem'), leaf.keyPem);
-  await writeNodeIdentity(paths.nodeIdentity, context.randomBytes(NODE_IDENTITY_BYTES));
-  await lockHome(paths.shares, lock, context);
-  await createHomeStore(home, { cluster, cosigner: name }, newcomerRecords(), { isForCopying: true });
-  await writePrivateFile(paths.admission, renderChangeFile(admitted, summary));
-  await writePrivateFile(paths.config, renderNewcomerConfig(admitted, newcomer, httpListen));
 }

@@ -9,15 +9,14 @@ import { Problem } from '@quorumsign/base';
 import type { EpochMember } from '@quorumsign/core';
 import { parseListenAddress } from '@quorumsign/net/http';
 import { isLoopback } from '@quorumsign/privval';
-import { isMap, parseDocument } from 'yaml';
-import type { ChangeFile } from '../change-file.js';
+import { type Document, isMap, parseDocument } from 'yaml';
+import { peerListenOf } from '../config/addresses.js';
 import type { NodeConfig } from '../config/node-entry.js';
 import { parseConfig } from '../config/parse-config.js';
-import { peerListenOf } from '../config/peer-listen.js';
 import { isPlainEndpoint } from '../config/rpc-entry.js';
 import type { Config } from '../config/schema.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
-import { keepPlainEndpoints } from './shared-endpoints.js';
+import type { ChangeFile } from './change-file.js';
 
 /**
  * The proposer's text, with its comments, and with what is different for a newcomer.
@@ -62,7 +61,7 @@ export function renderNewcomerConfig(
   // YAML has many ways to spell a key, and the lines above know only one. So the result decides.
   if (isDeepStrictEqual(parseConfig(text, file), wanted)) return text;
   const problem = `${file}: a YAML tag or merge hides a key in the settings of the change. The cosigner that proposed it may be compromised: look at its quorumsign.yaml. Nothing was written`;
-  throw new Problem({ code: 'CONFIG', problems: [problem] });
+  throw new Problem('CONFIG', problem);
 }
 
 /** Lines for the operator. @param file - the name of the change's file, for messages */
@@ -96,4 +95,28 @@ export function settingsToCheck({ configuration }: ChangeFile, file: string): st
 function describeNode(node: NodeConfig): string {
   if (node.kind === 'dial') return node.address;
   return `${node.listen} (${node.tls.mode === 'mutual' ? `with a certificate by ${node.tls.clientCa}` : 'ANYBODY who reaches it'})`;
+}
+
+/**
+ * Which RPC endpoints go from the proposer of a change to a newcomer: only those that are no more
+ * than a host and a port. A path may be a token, and the file of a change is passed around. And a
+ * lying proposer could have any private file sent to its own endpoint, as a password.
+ *
+ * Takes the other endpoints out of the document. @returns the chains that it then has
+ */
+function keepPlainEndpoints(document: Document, chains: Config['chains']): Config['chains'] {
+  return chains.map((chain, index) => {
+    if (chain.rpc === undefined || chain.rpc.every(isPlainEndpoint)) return chain;
+    const rpc = chain.rpc.filter(isPlainEndpoint);
+    document.setIn(['chains', index, 'rpc'], document.createNode(rpc.map(({ url }) => url)));
+    return { ...chain, rpc };
+  });
+}
+
+/** The text of a quorumsign.yaml for the file of a change. @throws Problem `CONFIG` */
+export function withPlainEndpoints(configuration: string, file: string): string {
+  const { chains } = parseConfig(configuration, file);
+  const document = parseDocument(configuration);
+  const isSame = keepPlainEndpoints(document, chains).every((chain, index) => chain === chains[index]);
+  return isSame ? configuration : document.toString({ lineWidth: 0 });
 }

@@ -5,12 +5,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { asUtf8, Problem } from '@quorumsign/base';
 import { readPemText } from '../certs/pem-files.js';
-import { type ChangeFile, checksumOf, renderChangeFile } from '../change-file.js';
 import { loadConfig } from '../config/load-config.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
+import { writePrivateFile } from '../files/private-file.js';
 import { homePaths } from '../home-paths.js';
-import { writePrivateFile } from '../keystore/private-file.js';
-import { withPlainEndpoints } from './shared-endpoints.js';
+import { type ChangeFile, checksumOf, renderChangeFile } from './change-file.js';
+import { withPlainEndpoints } from './newcomer-config.js';
 
 export interface ProposalFilePlan {
   /** Undefined: the caller passes the text on, and no file is written. */
@@ -26,11 +26,11 @@ export async function planProposalFile({
   readonly home: string;
   readonly out: string | undefined;
 }): Promise<ProposalFilePlan> {
-  if (out !== undefined && existsSync(out)) throw new Problem({ code: 'WOULD_OVERWRITE', path: out });
+  if (out !== undefined && existsSync(out)) throw new Problem('WOULD_OVERWRITE', `${out} exists`);
   return { out, settings: await readNewcomerSettings(home) };
 }
 
-/** `summary` is the change in words. @throws KeystoreError */
+/** `summary` is the change in words. @throws Problem `key` */
 export async function writeProposalFile(
   { out, settings }: ProposalFilePlan,
   { id, change, summary }: Pick<ChangeFile, 'id' | 'change'> & { readonly summary: string },

@@ -7,12 +7,12 @@
 
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Problem } from '@quorumsign/base';
+import { isProblem, Problem } from '@quorumsign/base';
 import type { KeyShareSet } from '@quorumsign/core';
 import { listDiskShares } from '../keystore/disk-shares.js';
-import { KeystoreError } from '../keystore/errors.js';
-import type { HomeShares } from '../shares/home-shares.js';
-import { findMissingHomeKey } from './missing-home-key.js';
+import { readEncryptedShares } from '../keystore/encrypt-shares.js';
+import { hasHomeKey, hasPassphrase } from '../keystore/home-key.js';
+import type { HomeShares } from '../shares-in-use/home-shares.js';
 
 const NO_CHANGES = 'Member changes and refreshes are refused';
 
@@ -38,7 +38,7 @@ export async function migrateHome({ directory, passphrase, shares, logger }: Mig
       `This home has got ${keyFile(directory)}, which has the same passphrase. Include it in your backups: future key shares are encrypted to it`,
     );
   } catch (error) {
-    if (!(error instanceof KeystoreError)) throw error;
+    if (!isProblem(error, 'key')) throw error;
     logger.warn(`${unwritableText(directory)}. ${error.message}`);
   }
 }
@@ -48,7 +48,7 @@ export async function migrateHome({ directory, passphrase, shares, logger }: Mig
  *
  * @param isNeeded - whether a start fails if it cannot open this share file
  * @returns a warning; undefined if the home has its key, or needs none
- * @throws Problem `HOME` if a start would fail; KeystoreError
+ * @throws Problem `HOME` if a start would fail; Problem `key`
  */
 export async function checkHomeKey(
   directory: string,
@@ -58,7 +58,7 @@ export async function checkHomeKey(
   if (missing === undefined) return undefined;
   if (missing.kind === 'lost') {
     const problem = lostText(directory, missing.files);
-    if (missing.files.some(isNeeded)) throw new Problem({ code: 'HOME', problem });
+    if (missing.files.some(isNeeded)) throw new Problem('HOME', problem);
     return `${problem}. ${NO_CHANGES} until then`;
   }
   return await access(directory, constants.W_OK).then(
@@ -86,4 +86,29 @@ function lostText(directory: string, files: readonly string[]): string {
 
 function unwritableText(directory: string): string {
   return `${keyFile(directory)} is missing and cannot be written. The cosigner signs without it. ${NO_CHANGES} until you make ${directory} writable and restart the cosigner`;
+}
+
+type MissingHomeKey =
+  /** Every encrypted share has the passphrase itself. The home can get a new key. */
+  | { readonly kind: 'never-had' }
+  /** These shares need the key that is gone. A new one would take the place of its backup. */
+  | { readonly kind: 'lost'; readonly files: readonly string[] };
+
+/**
+ * Homes with encrypted shares and no key of their own. Release 3d3ecd5 wrote such homes: each
+ * share has the passphrase itself. A running cosigner does not keep the passphrase, so without the
+ * key it cannot store the shares of a new epoch.
+ *
+ * No share is opened.
+ *
+ * @param directory - the `shares` folder of a home
+ * @returns undefined if the home has its key, or no encrypted share
+ * @throws Problem `key`
+ */
+async function findMissingHomeKey(directory: string): Promise<MissingHomeKey | undefined> {
+  if (await hasHomeKey(directory)) return undefined;
+  const shares = await readEncryptedShares(directory, listDiskShares);
+  if (shares.length === 0) return undefined;
+  const files = shares.filter(({ content }) => !hasPassphrase(content)).map(({ file }) => file);
+  return files.length === 0 ? { kind: 'never-had' } : { kind: 'lost', files };
 }

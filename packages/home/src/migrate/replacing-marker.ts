@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { nextKeyId } from '@quorumsign/sign-state';
+import { readPrivateFolder, removePrivate } from '../files/private-file.js';
 import { copyDiskShare, epochsOnDisk } from '../keystore/disk-shares.js';
-import { readPrivateFolder, removePrivate } from '../keystore/private-file.js';
 import { chainFileName, chainIdOf, listShares } from '../keystore/share-files.js';
 import { removeShareFiles, shareSetFolder } from '../keystore/share-sets.js';
 
@@ -14,7 +14,7 @@ const REPLACING = /^@(.+)@replacing$/;
  * The caller holds the store's lock.
  *
  * @param directory - the `shares` folder of a home
- * @throws KeystoreError
+ * @throws Problem `key`
  */
 export async function finishReplacing(directory: string): Promise<void> {
   for (const epoch of await epochsOnDisk(directory)) {

@@ -2,9 +2,9 @@
 
 import { usageError } from '@quorumsign/base';
 import type { RecoveryAnswers, RecoveryDeps } from '@quorumsign/core';
+import { parseHeight } from '../config/ranges.js';
 import type { HomeContext } from '../context.js';
 import { hashes } from '../hashes.js';
-import { parseHeight } from '../state/parse-height.js';
 import { createVerifier } from '../verifier.js';
 
 export interface AnswerFlags extends Omit<RecoveryAnswers, 'heights' | 'copies' | 'accepted' | 'resetNumbers'> {

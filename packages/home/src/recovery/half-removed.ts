@@ -3,7 +3,7 @@
 import { shellWord } from '@quorumsign/base';
 import type { HomeKnowledge } from '@quorumsign/core';
 import { equalBytes, nextKeyId } from '@quorumsign/sign-state';
-import { publicKeyForms } from '../keys/public-key.js';
+import { publicKeyForms } from '../keystore/ed25519.js';
 
 /** For each home that still has an old key which another one has removed: the way out. */
 export function halfRemovedTexts(homes: readonly HomeKnowledge[]): string[] {

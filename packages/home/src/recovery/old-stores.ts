@@ -2,16 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { NewerFormatError, Problem } from '@quorumsign/base';
-import { foldRecords, type ReadStore, StoreContentError } from '@quorumsign/core';
-import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
+import { errnoOf, isProblem, Problem } from '@quorumsign/base';
+import { foldRecords, type ReadStore } from '@quorumsign/core';
+import { SignStateError } from '@quorumsign/sign-state';
 import { publicStoreName } from '../hashes.js';
-import { StoreError } from '../store/errors.js';
 import { readStore } from '../store/node-store.js';
 import { retiredStores } from '../store/replace-store.js';
-
-/** Errors of a store that this program cannot read. Any other error is a bug here. */
-const UNREADABLE = [StoreError, StoreContentError, MarkRecordError, SignBytesError, NewerFormatError];
 
 export interface Reading {
   /** Folders that the operator gives up if they cannot be read. */
@@ -24,7 +20,7 @@ export interface Reading {
  * Stores that are missing, damaged or given up are left out.
  *
  * @param directory - of the current store
- * @throws Problem `FILE` if a store may be whole, and cannot be read; StoreError `STORE_PLACE`
+ * @throws Problem `FILE` if a store may be whole, and cannot be read; Problem `STORE_PLACE`
  */
 export async function readOldStores(directory: string, reading: Reading): Promise<ReadStore[]> {
   const folders = await retiredStores(directory);
@@ -44,9 +40,9 @@ export async function readOldStore(
     const stand = { name: publicStoreName(position.storeId), batches: position.batches };
     return { place: directory, isCurrent, stand, state: foldRecords(records) };
   } catch (error) {
-    if (!(error instanceof Error && UNREADABLE.some((each) => error instanceof each))) throw error;
-    const code =
-      error instanceof StoreError ? error.detail.code : error instanceof NewerFormatError ? error.code : error.name;
+    // Any other error is a bug here.
+    if (!(isProblem(error, 'store', 'format') || error instanceof SignStateError)) throw error;
+    const { code } = error;
     if (code === 'STORE_MISSING' && !existsSync(directory)) return undefined;
     if (code === 'STORE_MISSING' || code === 'STORE_DAMAGED' || isGivenUp(directory, reading)) {
       reading.warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
@@ -56,7 +52,7 @@ export async function readOldStore(
     const problem = isDenied(error.cause)
       ? 'no permission to read what this store has signed; give it to this user (chown -R)'
       : `cannot read what this store has signed (${error.message}). Try again, with the newest release that ran here. Only if that fails too, add --unreadable ${directory}. Then nothing checks the height against this store, and a change of the members that only it knows is not counted`;
-    throw new Problem({ code: 'FILE', path: directory, problem: `${problem}. Nothing was changed` }, { cause: error });
+    throw new Problem('FILE', `${problem}. Nothing was changed`, { place: directory, cause: error });
   }
 }
 
@@ -65,5 +61,5 @@ export function isGivenUp(folder: string, { unreadable }: Reading): boolean {
 }
 
 function isDenied(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && (cause.code === 'EACCES' || cause.code === 'EPERM');
+  return errnoOf(cause) === 'EACCES' || errnoOf(cause) === 'EPERM';
 }

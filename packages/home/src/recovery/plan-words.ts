@@ -14,7 +14,7 @@ import {
   secondSignerText,
 } from '@quorumsign/core';
 import type { Config } from '../config/schema.js';
-import { publicKeyForms } from '../keys/public-key.js';
+import { publicKeyForms } from '../keystore/ed25519.js';
 
 export const HEIGHT_ADVICE =
   'Wait for two more blocks. Then read the newest height from a node of somebody else, or from an explorer. With a lower one, the validator can double sign and be tombstoned. If no block comes, read "The chain stands still" in docs/operation/when-too-few-are-left.md.';
@@ -36,8 +36,8 @@ export function draftText(draft: RecoveryDraft | RecoveryPlan, answers?: Recover
   const chains = draft.chains.map((chain) => {
     const floor = 'height' in chain ? `; signs only above height ${chain.height}` : '';
     const lacking = chain.lacking.length === 0 ? '' : `; without ${chain.lacking.join(', ')}, which has no share of it`;
-    const life = 'lives' in draft ? draft.lives?.get(chain.chainId)?.life : undefined;
-    const number = life === undefined ? '' : `; reset number ${life}`;
+    const resetNumber = 'resets' in draft ? draft.resets?.get(chain.chainId)?.resetNumber : undefined;
+    const number = resetNumber === undefined ? '' : `; reset number ${resetNumber}`;
     const reset = answers?.beganAgain?.includes(chain.chainId) ? '; it has BEGUN AGAIN from its genesis' : '';
     return [
       chain.chainId,
@@ -81,13 +81,14 @@ function copyText({ reason, witness }: CopiedHome): string {
 export function warningTexts(plan: RecoveryPlan, { chains }: Pick<Config, 'chains'>): string[] {
   const floors = plan.chains.flatMap(({ chainId, height }) => {
     const floor = chains.find((each) => each.chainId === chainId)?.floor ?? 0n;
-    const isLeftOver = [...(plan.lives?.get(chainId)?.others.values() ?? [])].some((mark) => mark.height >= floor);
+    const isLeftOver = [...(plan.resets?.get(chainId)?.others.values() ?? [])].some((mark) => mark.height >= floor);
     return floor > height && !isLeftOver
       ? `quorumsign.yaml has the floor ${floor} for ${chainId}, so this cosigner misses the votes up to there. If that floor is from before a reset of the chain, remove it before you start.`
       : [];
   });
-  const holds = [...(plan.records ?? [])].flatMap(([chainId, { hold, foreign, entry }]) => {
-    const why = hold === undefined ? foreign && secondSignerText(chainId, foreign.message) : holdText(chainId, hold);
+  const holds = [...(plan.records ?? [])].flatMap(([chainId, { hold, provenVote, entry }]) => {
+    const why =
+      hold === undefined ? provenVote && secondSignerText(chainId, provenVote.message) : holdText(chainId, hold);
     const isLeftOut = plan.leftOut.some((each) => each.chainId === chainId);
     const first = isLeftOut ? ' Before that, it needs its key back: see quorumsign keys rescue.' : '';
     return why === undefined || entry === 'gone' ? [] : `${chainId} IS NOT SIGNED after the start: ${why}.${first}`;
@@ -101,7 +102,7 @@ export function warningTexts(plan: RecoveryPlan, { chains }: Pick<Config, 'chain
  */
 export function termsOf(plan: RecoveryPlan): string[] {
   const { from, takers, restored, bystanders, leftOut } = plan;
-  const chains = plan.chains.map(({ chainId, lacking }) => [chainId, lacking, plan.lives?.get(chainId)?.life]);
+  const chains = plan.chains.map(({ chainId, lacking }) => [chainId, lacking, plan.resets?.get(chainId)?.resetNumber]);
   const doubted = plan.warnings.flatMap((each) => (each.kind === 'height-far-ahead' ? each.chainId : []));
   const warnings = plan.warnings.filter(({ kind }) => kind !== 'height-far-ahead');
   const facts = [{ from: epochLabel(from), takers, restored, bystanders }, ...chains, ...leftOut];
@@ -183,8 +184,9 @@ export function writtenLines(plan: RecoveryPlan, cosigner: string, retired: stri
     ...plan.chains.map(
       ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
     ),
-    ...[...(plan.lives ?? [])].map(
-      ([chainId, { life }]) => `${chainId} has reset number ${life}. It must be the same on every machine`,
+    ...[...(plan.resets ?? [])].map(
+      ([chainId, { resetNumber }]) =>
+        `${chainId} has reset number ${resetNumber}. It must be the same on every machine`,
     ),
   ];
 }

@@ -1,8 +1,9 @@
 /** Reads what the home of a stopped cosigner knows, for the planner of a recovery. No share is opened. */
 
-import { NewerFormatError, Problem } from '@quorumsign/base';
+import { errnoOf, isProblem, Problem } from '@quorumsign/base';
 import {
   type ClaimedSignature,
+  FIRST_EPOCH,
   type HomeKnowledge,
   type KnownKey,
   type KnownShares,
@@ -10,19 +11,17 @@ import {
 } from '@quorumsign/core';
 import type { PeerAddress } from '@quorumsign/net/peer';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import { readBackedUp, standingBy } from '../backup/standings.js';
+import { readBackedUp, standingBy } from '../backup/known-records.js';
 import type { Config } from '../config/schema.js';
+import { fileProblem } from '../files/text-file.js';
 import { hashes } from '../hashes.js';
 import { lastSignedOfEach } from '../history/last-signed.js';
 import { homePaths } from '../home-paths.js';
-import { KeystoreError } from '../keystore/errors.js';
-import { restoreKeys } from '../keystore/restore-keys.js';
+import { restoredText, restoreKeys } from '../keystore/restore-keys.js';
 import { listShares, readGroup } from '../keystore/share-files.js';
 import { type EpochDescription, listEpochs, shareSetFolder } from '../keystore/share-sets.js';
-import { FIRST_EPOCH, membersOf } from '../shares/load-shares.js';
-import { restoredText } from '../shares/stale-files.js';
+import { membersOf } from '../shares-in-use/load-shares.js';
 import { hasStore } from '../store/node-store.js';
-import { fileProblem } from '../text-file.js';
 import { createVerifier } from '../verifier.js';
 import { isGivenUp, type Reading, readOldStores } from './old-stores.js';
 
@@ -42,7 +41,7 @@ export interface ReadHome {
   readonly peers: readonly PeerAddress[];
 }
 
-/** @throws Problem `FILE` if something may be whole, and cannot be read; KeystoreError, StoreError */
+/** @throws Problem `FILE` if something may be whole, and cannot be read; Problem `key`, `store` */
 export async function readKnowledge(recovering: RecoveringHome): Promise<ReadHome> {
   for (const stale of await restoreKeys(homePaths(recovering.home).shares))
     recovering.reading.warn(restoredText(stale));
@@ -88,7 +87,7 @@ async function keysIn(folder: string, { warn }: Reading): Promise<KnownKey[]> {
       const { groupKey, commitments } = await readGroup(folder, chainId);
       keys.push({ chainId, key: groupKey, sharing: commitments.at(-1) });
     } catch (error) {
-      if (!(error instanceof KeystoreError && DAMAGED.includes(error.detail.code))) throw error;
+      if (!(isProblem(error, 'key') && DAMAGED.includes(error.code))) throw error;
       warn(`The key share of ${chainId} in ${folder} does not count, and stays there: keep it. ${error.message}`);
     }
   }
@@ -104,12 +103,12 @@ async function signaturesIn(
     const entries = [...(await lastSignedOfEach(history, chainIds, HISTORY_SIGNATURES)).values()].flat();
     return entries.map(({ bytes, signature, reset, at }) => ({
       atMs: Date.parse(at),
-      life: reset,
+      resetNumber: reset,
       signBytes: Buffer.from(bytes, 'base64'),
       signature: Buffer.from(signature, 'base64'),
     }));
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error)) throw error;
+    if (errnoOf(error) === undefined && !isProblem(error, 'HISTORY_DAMAGED', 'NEWER_RELEASE')) throw error;
     if (isGivenUp(history, reading) && chainIds.length > 1) {
       // The signatures of some chains may lie after the damage.
       const found: ClaimedSignature[] = [];
@@ -120,7 +119,7 @@ async function signaturesIn(
       reading.warn(`${history} cannot be read. What it knows of ${chainIds.join()} does not count.`);
       return [];
     }
-    const problem = `cannot read what this history knows (${error instanceof NewerFormatError ? error.message : fileProblem(error)}). Only if you cannot fix that, add --unreadable ${history}. Nothing was changed`;
-    throw new Problem({ code: 'FILE', path: history, problem }, { cause: error });
+    const problem = `cannot read what this history knows (${error instanceof Problem ? error.message : fileProblem(error)}). Only if you cannot fix that, add --unreadable ${history}. Nothing was changed`;
+    throw new Problem('FILE', problem, { place: history, cause: error });
   }
 }

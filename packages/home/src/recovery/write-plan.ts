@@ -1,18 +1,18 @@
 /** Writes what a plan of a recovery says of one home. Old shares stay until the next change of the members is over. */
 
-import { Problem } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import { encodeKnowledge, type HomeKnowledge, type RecoveryPlan, recoveredRecords } from '@quorumsign/core';
 import { equalBytes } from '@quorumsign/sign-state';
 import { homePaths } from '../home-paths.js';
 import { copyShareSet, listEpochs } from '../keystore/share-sets.js';
-import { membersOf } from '../shares/load-shares.js';
+import { membersOf } from '../shares-in-use/load-shares.js';
 import { replaceHomeStore } from '../state/offline-store.js';
 import { type RecoveringHome, readKnowledge } from './read-knowledge.js';
 
 /**
  * @param known - of this home, when the plan was made
  * @returns where the old store is now; undefined if there was none
- * @throws Problem `REFUSED` if the home has changed since; StoreError, KeystoreError
+ * @throws Problem `REFUSED` if the home has changed since; Problem `store`, `key`
  */
 export async function writePlan(
   { home, config, reading }: RecoveringHome,
@@ -32,7 +32,7 @@ export async function writePlan(
     const { knowledge } = await readKnowledge({ home, config, reading: { ...reading, warn: () => {} } });
     if (!equalBytes(encodeKnowledge(knowledge), encodeKnowledge(known))) {
       const problem = `${cosigner} had to stay stopped, but its store has changed meanwhile; nothing was changed. Stop every cosigner, and read a new height`;
-      throw new Problem({ code: 'REFUSED', problem });
+      throw refused(problem);
     }
     await copyShareSet(shares, sources, { cluster, threshold: plan.threshold, members, ...epoch }, chainIds);
     return recovered.records;

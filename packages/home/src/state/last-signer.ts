@@ -7,11 +7,11 @@
 import { refusedUnchanged } from '@quorumsign/base';
 import { Admission, foldRecords, type RestoredStore, storedHandOver } from '@quorumsign/core';
 import { compareHrs, floorMark, type MarkRecord } from '@quorumsign/sign-state';
-import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { assertNotRootIn } from '../checks/permissions.js';
 import { loadConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
 import { homePaths } from '../home-paths.js';
-import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
+import { type CurrentEpoch, readCurrentEpoch } from '../shares-in-use/current-epoch.js';
 import { readStore } from '../store/node-store.js';
 import { editHomeStore } from './offline-store.js';
 
@@ -24,7 +24,7 @@ export interface StoppedSigner {
   markOf(chainId: string): MarkRecord | undefined;
 }
 
-/** @throws StoreError `STORE_LOCKED` while it runs, …; Problem; and what `use` throws */
+/** @throws Problem `STORE_LOCKED` while it runs, …; Problem; and what `use` throws */
 export async function withStoppedSigner<T>(
   home: string,
   now: Date,
@@ -57,7 +57,7 @@ function signerOf({ home, config, restored }: Omit<StoppedSigner, 'markOf'>, now
  * Checks that nobody else has the key, or knows more of what was signed.
  *
  * @returns the epoch, in which this cosigner signs alone
- * @throws Problem `REFUSED`, `HOME`; KeystoreError
+ * @throws Problem `REFUSED`, `HOME`, `key`
  */
 export async function assertLast(signer: StoppedSigner): Promise<CurrentEpoch> {
   const current = await epochOf(signer);

@@ -6,7 +6,7 @@
 
 import { rm } from 'node:fs/promises';
 import { assertKnownRecords, type CoreRecord, foldRecords, type RestoredStore } from '@quorumsign/core';
-import { assertPlaceForStore } from '../checks/check-file-system.js';
+import { assertPlaceForStore } from '../checks/file-system.js';
 import { homePaths } from '../home-paths.js';
 import type { StoreIdentity } from '../store/durable-log.js';
 import { createStore, openStore } from '../store/node-store.js';
@@ -18,7 +18,7 @@ import { assertStopped } from './assert-stopped.js';
  *
  * @param isForCopying - the home is to run elsewhere, so any file system will do
  * @returns a function that removes it again, for a first start that fails before it has signed
- * @throws StoreError `STORE_EXISTS`, `STORE_LOCKED`, …; Problem `REFUSED`
+ * @throws Problem `STORE_EXISTS`, `STORE_LOCKED`, …; Problem `REFUSED`
  */
 export async function createHomeStore(
   home: string,
@@ -38,7 +38,7 @@ export async function createHomeStore(
  *
  * @param newRecords - called while the old store is locked
  * @returns where the old store is now; undefined if there was none
- * @throws StoreError; any error of `newRecords`, and then nothing was changed
+ * @throws Problem `store`; any error of `newRecords`, and then nothing was changed
  */
 export async function replaceHomeStore(
   home: string,
@@ -54,7 +54,7 @@ export async function replaceHomeStore(
  * Holds the lock of the store while `use` runs, so that no cosigner starts here.
  *
  * @param use - gets what the store has, and a function that adds records durably, all or none
- * @throws StoreError `STORE_LOCKED` while the cosigner runs, …; and what `use` throws
+ * @throws Problem `STORE_LOCKED` while the cosigner runs, …; and what `use` throws
  */
 export async function editHomeStore<T>(
   home: string,

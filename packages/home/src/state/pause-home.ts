@@ -3,10 +3,11 @@
 import { Problem, usageError } from '@quorumsign/base';
 import { pauseStopped, type StoppedPauseRefusal } from '@quorumsign/core';
 import type { MarkRecord } from '@quorumsign/sign-state';
-import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { assertNotRootIn } from '../checks/permissions.js';
 import { loadConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
-import { readCurrentEpoch } from '../shares/current-epoch.js';
+import { assertNotEmptied } from '../migrate/emptied-home.js';
+import { readCurrentEpoch } from '../shares-in-use/current-epoch.js';
 import { editHomeStore } from './offline-store.js';
 
 const REFUSALS: Readonly<Record<StoppedPauseRefusal, string>> = {
@@ -26,13 +27,14 @@ export interface PausedHome {
   readonly mark: MarkRecord | undefined;
 }
 
-/** It opens no key share. @throws Problem `USAGE`, `REFUSED`, …; StoreError `STORE_LOCKED` while the cosigner runs */
+/** It opens no key share. @throws Problem `USAGE`, `REFUSED`, `RETIRED`, …; Problem `STORE_LOCKED` while the cosigner runs */
 export async function pauseHome(
   context: Pick<HomeContext, 'now'>,
   { home, chainId }: { readonly home: string; readonly chainId: string },
 ): Promise<PausedHome> {
   const config = await loadConfig(home);
   await assertNotRootIn(home);
+  await assertNotEmptied(home);
   return await editHomeStore(home, config, async (restored, append) => {
     // A chain that has left the file may come back.
     const known = new Set([...config.chains, ...restored.marks].map((each) => each.chainId));
@@ -44,11 +46,17 @@ export async function pauseHome(
     if (current === undefined) throw refused('NOT_ADMITTED');
     await append(verdict.records);
     const { epoch, threshold } = current;
-    return { cosigner: config.cosigner, epoch: epoch.number, threshold, resetNumber: verdict.life, mark: verdict.mark };
+    return {
+      cosigner: config.cosigner,
+      epoch: epoch.number,
+      threshold,
+      resetNumber: verdict.resetNumber,
+      mark: verdict.mark,
+    };
   });
 }
 
 function refused(code: StoppedPauseRefusal): Problem {
   const problem = `${code}: ${REFUSALS[code]}. Nothing was changed, so this home does not count as paused`;
-  return new Problem({ code: 'REFUSED', problem });
+  return new Problem('REFUSED', problem);
 }

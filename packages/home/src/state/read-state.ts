@@ -2,10 +2,12 @@
 
 import { foldRecords } from '@quorumsign/core';
 import type { Step } from '@quorumsign/sign-state';
-import { assertHome } from '../assert-home.js';
+import { assertHome } from '../config/assert-home.js';
 import { publicStoreName } from '../hashes.js';
 import { homePaths } from '../home-paths.js';
+import type { StoreIdentity } from '../store/durable-log.js';
 import { readStore } from '../store/node-store.js';
+import { checkOwner } from '../store/recovery.js';
 
 /** Heights and counts are decimal strings. */
 export interface StoredState {
@@ -20,7 +22,7 @@ export interface StoredState {
   readonly holds: readonly { readonly chainId: string; readonly cause: string }[];
 }
 
-/** @throws Problem `FILE`; StoreError */
+/** @throws Problem `FILE`, `store` */
 export async function readState(home: string): Promise<StoredState> {
   // If the folder is no home, the operator needs the right folder, not a new store.
   await assertHome(home);
@@ -37,4 +39,17 @@ export async function readState(home: string): Promise<StoredState> {
   }));
   const position = { store: publicStoreName(store.position.storeId), batches: store.position.batches.toString() };
   return { position, marks, holds };
+}
+
+/**
+ * Checks the store of a home in the same way as opening it would, but does not take its lock. So
+ * the store may be in use.
+ *
+ * @throws Problem `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_FOREIGN`,
+ *   `STORE_IO`; Error if records contradict each other
+ */
+export async function checkStore(directory: string, owner: StoreIdentity): Promise<void> {
+  const { identity, records } = await readStore(directory);
+  checkOwner(identity, owner);
+  foldRecords(records);
 }

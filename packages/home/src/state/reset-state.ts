@@ -5,7 +5,7 @@
 
 import { usageError } from '@quorumsign/base';
 import { planReset, type ResetClaim, type ResetEvidence, type ResetPlan, type ResetVerdict } from '@quorumsign/core';
-import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { assertNotRootIn } from '../checks/permissions.js';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { editHomeStore } from './offline-store.js';
@@ -16,11 +16,11 @@ export interface ResetTarget extends ConfiguredHome {
 
 export interface ResetRequest extends ResetTarget {
   /** What the operator says. The rest of the claim comes from quorumsign.yaml. */
-  readonly claim: Pick<ResetClaim, 'floor' | 'life' | 'forgets' | 'accepts'>;
+  readonly claim: Pick<ResetClaim, 'floor' | 'resetNumber' | 'forgets' | 'accepts'>;
   /** Plans again with what the chain shows. @returns a verdict against the reset, if there is one */
   refute(plan: (shown: ResetEvidence) => ResetVerdict): Promise<ResetVerdict | undefined>;
-  /** Rejects if the operator does not agree. Nothing is written before. This release has no notes. */
-  approve(plan: ResetPlan, notes: readonly string[]): Promise<void>;
+  /** Rejects if the operator does not agree. Nothing is written before. */
+  approve(plan: ResetPlan): Promise<void>;
 }
 
 /** @throws Problem `USAGE` */
@@ -35,18 +35,18 @@ export async function findResetTarget({ home, config }: ConfiguredHome, chainId:
   return { home, config, chain };
 }
 
-/** @returns the plan that was written, or the refusal. @throws StoreError `STORE_LOCKED` while the cosigner runs */
+/** @returns the plan that was written, or the refusal. @throws Problem `STORE_LOCKED` while the cosigner runs */
 export async function resetState(context: Pick<HomeContext, 'now'>, request: ResetRequest): Promise<ResetVerdict> {
   const { chainId, floor: configuredFloor, standBy } = request.chain;
   const claim = { ...request.claim, chainId, configuredFloor, standBy, nowMs: context.now().getTime() };
   return await editHomeStore(request.home, request.config, async (known, append) => {
     const verdict = planReset(known, claim);
     if (verdict.kind === 'refused') return verdict;
-    if (verdict.life > verdict.from || claim.floor !== undefined) {
+    if (verdict.resetNumber > verdict.from || claim.floor !== undefined) {
       const against = await request.refute((shown) => planReset(known, claim, shown));
       if (against?.kind === 'refused') return against;
     }
-    await request.approve(verdict, []);
+    await request.approve(verdict);
     await append(verdict.records);
     return verdict;
   });

@@ -6,10 +6,11 @@
  * with the segment header, in one write. Buffers are reused, so a signature allocates no large
  * memory.
  */
+import { Problem } from '@quorumsign/base';
 import { BATCH_HEADER_BYTES, type BatchSeal, padToBlocks, RECORD_HEADER_BYTES, sealBatch } from './batch.js';
 import { BLOCK_BYTES } from './block-directory.js';
 import { type LogRecord, RECORD_BYTES_MAX } from './durable-log.js';
-import { StoreError } from './errors.js';
+import { checkBytes } from './limits.js';
 import { encodeSegmentHeader, type SegmentHeader } from './segment-header.js';
 
 const INITIAL_BYTES = 64 * 1024;
@@ -17,23 +18,20 @@ const INITIAL_BYTES = 64 * 1024;
  * A buffer that grew larger than this is dropped after use, and not kept for the life of the
  * process.
  */
-export const KEPT_BYTES_MAX = 1024 * 1024;
+const KEPT_BYTES_MAX = 1024 * 1024;
 
 /**
  * Checks each record, and returns the bytes that all of them take in a batch.
  *
- * @throws StoreError `STORE_LIMIT` for a type or payload out of bounds
+ * @throws Problem `STORE_LIMIT` for a type or payload out of bounds
  */
 export function measureRecords(records: readonly LogRecord[]): number {
   let bytes = 0;
   for (const { type, payload } of records) {
     if (!Number.isInteger(type) || type < 1 || type > 255) {
-      throw new StoreError({ code: 'STORE_LIMIT', what: 'record type', expected: '1 to 255', found: `${type}` });
+      throw new Problem('STORE_LIMIT', `record type: expected 1 to 255, found ${type}`);
     }
-    if (payload.length > RECORD_BYTES_MAX) {
-      const expected = `at most ${RECORD_BYTES_MAX} bytes`;
-      throw new StoreError({ code: 'STORE_LIMIT', what: 'record payload', expected, found: `${payload.length}` });
-    }
+    checkBytes('record payload', payload.length, RECORD_BYTES_MAX);
     bytes += RECORD_HEADER_BYTES + payload.length;
   }
   return bytes;

@@ -4,10 +4,11 @@
  * There are two implementations: one on node:fs (`node-directory.ts`) and one in memory with faults
  * (`memory-disk.ts`). All code above this interface is the same for both, including recovery.
  *
- * Each method that fails rejects (or calls back) with a {@link StoreError} `STORE_FULL`,
+ * Each method that fails rejects (or calls back) with a {@link Problem} `STORE_FULL`,
  * `STORE_SYNC_FAILED` or `STORE_IO`.
  */
-import type { StoreError } from './errors.js';
+
+import type { Problem } from '@quorumsign/base';
 
 /**
  * The unit in which batches are laid out. Two batches never share a block, so a torn write cannot
@@ -29,7 +30,7 @@ export interface BlockFile {
 }
 
 /** Called once: when the bytes are durable, or with the reason why that is not known. */
-export type WriteDone = (error: StoreError | undefined) => void;
+export type WriteDone = (error: Problem | undefined) => void;
 
 /** Only reading, which is all that the inspection of a store needs. */
 export interface ReadableDirectory {

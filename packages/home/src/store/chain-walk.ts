@@ -7,10 +7,11 @@
  * broken batch, the broken one had been synced. That is damage. For the very last batch, the log
  * alone cannot tell damage from a torn write.
  */
+import { checkVersion, Problem } from '@quorumsign/base';
+import { equalBytes } from '@quorumsign/sign-state';
 import { chainSeed, isZero, parseBatch } from './batch.js';
 import { BLOCK_BYTES, copyOf } from './block-directory.js';
 import type { LogRecord } from './durable-log.js';
-import { StoreError } from './errors.js';
 import { SEGMENT_BYTES_MIN } from './limits.js';
 import { decodeSegmentHeader, FORMAT_VERSION, type SegmentHeader } from './segment-header.js';
 import type { SegmentName } from './segment-name.js';
@@ -31,14 +32,15 @@ export interface ChainEnd extends SegmentName {
 /**
  * Checks a segment's length and first block.
  *
- * @throws StoreError `STORE_VERSION`; `STORE_DAMAGED` if the file was cut short, or is not the one
+ * @throws Problem `STORE_VERSION`; `STORE_DAMAGED` if the file was cut short, or is not the one
  *   that its name says
  */
 export function readSegment(name: SegmentName, bytes: Uint8Array): SegmentBytes {
   // The version comes first, because a newer release may give its segments other lengths.
   const verdict = decodeSegmentHeader(bytes);
   if (verdict.kind === 'unsupported') {
-    throw new StoreError({ code: 'STORE_VERSION', file: name.file, expected: FORMAT_VERSION, found: verdict.version });
+    const older = `${name.file}: expected format version ${FORMAT_VERSION}, found ${verdict.version}; start the release that wrote it`;
+    throw new Problem('STORE_VERSION', checkVersion('storeFile', verdict.version, name.file)?.text ?? older);
   }
   if (bytes.length < SEGMENT_BYTES_MIN || bytes.length % BLOCK_BYTES !== 0) {
     throw damaged(name, bytes.length, 'a whole segment', 'the end of the file');
@@ -57,7 +59,7 @@ export function readSegment(name: SegmentName, bytes: Uint8Array): SegmentBytes 
 /**
  * Whether recovery can begin with this segment: its first batch must be an intact snapshot.
  *
- * @throws StoreError `STORE_DAMAGED` if a root segment has no intact snapshot, because it gets its
+ * @throws Problem `STORE_DAMAGED` if a root segment has no intact snapshot, because it gets its
  *   name only after its snapshot is synced
  */
 export function beginsWithSnapshot(segment: SegmentBytes): boolean {
@@ -91,12 +93,12 @@ export class ChainWalk {
   /**
    * Reads a segment's batches if the segment continues the chain; otherwise does nothing.
    *
-   * @throws StoreError `STORE_DAMAGED`
+   * @throws Problem `STORE_DAMAGED`
    */
   follow(segment: SegmentBytes): void {
     const { header, bytes } = segment;
     if (header === undefined || header.firstBatch !== this.next || header.chain !== this.chain) return;
-    if (!sameBytes(header.storeId, this.#storeId))
+    if (!equalBytes(header.storeId, this.#storeId))
       throw damaged(segment, 0, 'a segment of one store', 'that of another');
     let offset = BLOCK_BYTES;
     for (;;) {
@@ -127,7 +129,7 @@ export class ChainWalk {
    *
    * @returns where the last block that is not zero ends, counted from the start of the file; 0 if
    *   all are zero
-   * @throws StoreError `STORE_DAMAGED` if a batch or header with a higher number than the missing
+   * @throws Problem `STORE_DAMAGED` if a batch or header with a higher number than the missing
    *   one is intact there
    */
   checkBehind(segment: SegmentBytes, offset: number): number {
@@ -147,16 +149,12 @@ export class ChainWalk {
     return dirtyEnd;
   }
 
-  #synced(evidence: string): StoreError {
+  #synced(evidence: string): Problem {
     return damaged(this.end, this.end.offset, `batch ${this.next}`, `${this.end.found}, and yet ${evidence}`);
   }
 }
 
 /** An error that names a place in a segment. */
-export function damaged(name: SegmentName, offset: number, expected: string, found: string): StoreError {
-  return new StoreError({ code: 'STORE_DAMAGED', file: name.file, offset, expected, found });
-}
-
-function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((value, index) => value === b[index]);
+export function damaged(name: SegmentName, offset: number, expected: string, found: string): Problem {
+  return new Problem('STORE_DAMAGED', `${name.file}, byte ${offset}: expected ${expected}, found ${found}`);
 }

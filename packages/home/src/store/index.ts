@@ -6,7 +6,6 @@ export {
   type WriteDone,
 } from './block-directory.js';
 export { type DurableLog, type LogRecord, RECORD_BYTES_MAX, type StoreIdentity } from './durable-log.js';
-export { StoreError, type StorePlace } from './errors.js';
 export { readLog, type StoreInspection } from './inspection.js';
 export { APPEND_BYTES_MAX, type LogOptions } from './limits.js';
 export { createLog, openLog } from './log-opening.js';

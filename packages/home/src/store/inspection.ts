@@ -10,9 +10,9 @@
  * The result has everything that was synced before the reading began. The last batch may look torn,
  * because it is still being written.
  */
+import { isProblem } from '@quorumsign/base';
 import type { ReadableDirectory } from './block-directory.js';
 import type { LogRecord, Position, StoreIdentity } from './durable-log.js';
-import { StoreError } from './errors.js';
 import { recoveredPosition, recoverLog } from './recovery.js';
 
 /** In a busy store, one reading in a hundred collides with the writer. */
@@ -27,7 +27,7 @@ export interface StoreInspection {
   readonly tornTail: string | undefined;
 }
 
-/** @throws StoreError `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_IO` */
+/** @throws Problem `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_IO` */
 export async function readLog(directory: ReadableDirectory): Promise<StoreInspection> {
   let before: string | undefined;
   for (let reading = 1; ; reading++) {
@@ -36,8 +36,8 @@ export async function readLog(directory: ReadableDirectory): Promise<StoreInspec
       const { header, records, tornTail } = recovery;
       return { identity: header.identity, position: recoveredPosition(recovery), records, tornTail };
     } catch (error) {
-      if (!(error instanceof StoreError)) throw error;
-      const fault = JSON.stringify(error.detail);
+      if (!isProblem(error, 'store')) throw error;
+      const fault = `${error.code} ${error.text}`;
       if (fault === before || reading === READINGS_MAX) throw error;
       before = fault;
     }

@@ -2,8 +2,8 @@
  * All limits of the log in one place. An argument beyond a limit is refused with `STORE_LIMIT`, and
  * nothing is queued.
  */
+import { Problem } from '@quorumsign/base';
 import { BLOCK_BYTES } from './block-directory.js';
-import { StoreError } from './errors.js';
 
 /**
  * Most bytes of one `append`: 32 MiB, about two of the largest records. Each record counts with its
@@ -36,7 +36,7 @@ export const SEGMENT_BYTES_MIN = 2 * BLOCK_BYTES;
  * Longest segment that a caller may ask for: 1 GiB. A segment is made longer if a snapshot does not
  * fit.
  */
-export const SEGMENT_BYTES_MAX = 1024 * 1024 * 1024;
+const SEGMENT_BYTES_MAX = 1024 * 1024 * 1024;
 
 /** Options for opening or creating a log. */
 export interface LogOptions {
@@ -52,29 +52,24 @@ export interface LogOptions {
   readonly snapshotAfterBytes?: number;
 }
 
-/** {@link LogOptions} with defaults filled in. @throws StoreError `STORE_LIMIT` */
+/** {@link LogOptions} with defaults filled in. @throws Problem `STORE_LIMIT` */
 export function checkLogOptions(options: LogOptions): Required<LogOptions> {
   const segmentBytes = options.segmentBytes ?? SEGMENT_BYTES_DEFAULT;
   const inRange = segmentBytes >= SEGMENT_BYTES_MIN && segmentBytes <= SEGMENT_BYTES_MAX;
   if (!inRange || segmentBytes % BLOCK_BYTES !== 0) {
     const expected = `a multiple of ${BLOCK_BYTES} from ${SEGMENT_BYTES_MIN} to ${SEGMENT_BYTES_MAX}`;
-    throw new StoreError({ code: 'STORE_LIMIT', what: 'segmentBytes', expected, found: `${segmentBytes}` });
+    throw new Problem('STORE_LIMIT', `the size of a segment must be ${expected}, found ${segmentBytes}`);
   }
   const snapshotAfterBytes = options.snapshotAfterBytes ?? Math.floor(segmentBytes * 0.75);
   if (!Number.isInteger(snapshotAfterBytes) || snapshotAfterBytes < 1) {
     const found = `${snapshotAfterBytes}`;
-    throw new StoreError({
-      code: 'STORE_LIMIT',
-      what: 'snapshotAfterBytes',
-      expected: 'a whole number above 0',
-      found,
-    });
+    throw new Problem('STORE_LIMIT', `the bytes between snapshots must be a whole number above 0, found ${found}`);
   }
   return { segmentBytes, snapshotAfterBytes };
 }
 
-/** Refuses `bytes` above a limit. @throws StoreError `STORE_LIMIT` */
+/** Refuses `bytes` above a limit. @throws Problem `STORE_LIMIT` */
 export function checkBytes(what: string, bytes: number, bytesMax: number): void {
   if (bytes <= bytesMax) return;
-  throw new StoreError({ code: 'STORE_LIMIT', what, expected: `at most ${bytesMax} bytes`, found: `${bytes}` });
+  throw new Problem('STORE_LIMIT', `${what}: expected at most ${bytesMax} bytes, found ${bytes}`);
 }

@@ -17,11 +17,11 @@
  * and the fence would not notice.
  */
 
+import { Problem } from '@quorumsign/base';
 import { chainSeed } from './batch.js';
 import { BatchBuffer, measureRecords } from './batch-buffer.js';
 import { BLOCK_BYTES, type BlockDirectory, type BlockFile } from './block-directory.js';
 import type { DurableLog, LogRecord, StoreIdentity } from './durable-log.js';
-import { StoreError } from './errors.js';
 import { checkBytes, checkLogOptions, type LogOptions, SNAPSHOT_BYTES_MAX } from './limits.js';
 import { LogWriter } from './log-writer.js';
 import { checkOwner, type Recovery, recoveredPosition, recoverLog } from './recovery.js';
@@ -47,7 +47,7 @@ type Root = Pick<SegmentHeader, 'storeId' | 'identity' | 'sequence' | 'firstBatc
 /**
  * Creates a store in a directory that has none. The directory stays open.
  *
- * @throws StoreError `STORE_EXISTS`, `STORE_LIMIT`, …
+ * @throws Problem `STORE_EXISTS`, `STORE_LIMIT`, …
  */
 export async function createLog(directory: BlockDirectory, newLog: NewLog): Promise<void> {
   const { segmentBytes } = checkLogOptions(newLog);
@@ -56,7 +56,7 @@ export async function createLog(directory: BlockDirectory, newLog: NewLog): Prom
   const files = await directory.list();
   const existing = listSegments(files)[0];
   if (existing !== undefined) {
-    throw new StoreError({ code: 'STORE_EXISTS', directory: directory.path, file: existing.file });
+    throw new Problem('STORE_EXISTS', `${directory.path} already holds a store (${existing.file})`);
   }
   await removeFiles(directory, files.filter(isTemporary));
   const { identity, storeId } = newLog;
@@ -69,7 +69,7 @@ export async function createLog(directory: BlockDirectory, newLog: NewLog): Prom
  * Recovers and opens a store. If this fails, only `directory` stays open. It belongs to the caller
  * until this returns.
  *
- * @throws StoreError any code but `STORE_EXISTS`, `STORE_LOCKED` and `STORE_CLOSED`
+ * @throws Problem `store` any code but `STORE_EXISTS`, `STORE_LOCKED` and `STORE_CLOSED`
  */
 export async function openLog(
   directory: BlockDirectory,

@@ -13,11 +13,11 @@
  * `segment-files.ts` removes replaced segments and zeros the next one, beside this queue.
  */
 
+import { Problem } from '@quorumsign/base';
 import { chainSeed } from './batch.js';
 import { BatchBuffer, measureRecords } from './batch-buffer.js';
 import { BLOCK_BYTES } from './block-directory.js';
 import type { DurableLog, LogRecord, Position, Recovered } from './durable-log.js';
-import { StoreError } from './errors.js';
 import { APPEND_BYTES_MAX, checkBytes, LOG_BYTES_MAX, QUEUE_BYTES_MAX, SNAPSHOT_BYTES_MAX } from './limits.js';
 import type { OpenSegment, SegmentFiles } from './segment-files.js';
 import { formatStoreId, type SegmentHeader } from './segment-header.js';
@@ -38,7 +38,7 @@ export interface LogStart {
 
 interface Waiter {
   readonly resolve: () => void;
-  readonly reject: (error: StoreError) => void;
+  readonly reject: (error: Problem) => void;
 }
 
 interface Pending {
@@ -73,7 +73,7 @@ export class LogWriter implements DurableLog {
    * is already unset.
    */
   #busy = false;
-  #failure: StoreError | undefined;
+  #failure: Problem | undefined;
   #closing: Promise<void> | undefined;
   #drained: (() => void) | undefined;
 
@@ -147,7 +147,7 @@ export class LogWriter implements DurableLog {
 
   #checkOpen(): void {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#closing !== undefined) throw new StoreError({ code: 'STORE_CLOSED' });
+    if (this.#closing !== undefined) throw new Problem('STORE_CLOSED', 'the store is closed');
   }
 
   #pendingFor(snapshot: boolean): Pending {
@@ -185,7 +185,7 @@ export class LogWriter implements DurableLog {
         this.#offset = BLOCK_BYTES;
         this.#write(pending, true);
       },
-      (error: StoreError) => {
+      (error: Problem) => {
         this.#busy = false;
         this.#fail(error);
       },
@@ -204,7 +204,7 @@ export class LogWriter implements DurableLog {
     const seed = chainSeed(this.#header.storeId, sequence, this.#offset);
     const crc = buffer.seal({ number, snapshot, previousCrc: this.#chain, seed });
     const end = BLOCK_BYTES + buffer.paddedBytes;
-    const written = (error: StoreError | undefined) => this.#written(pending, crc, error);
+    const written = (error: Problem | undefined) => this.#written(pending, crc, error);
     if (!beginsSegment) {
       file.writeDurably(buffer.bytes, BLOCK_BYTES, end, this.#offset, written);
       return;
@@ -214,7 +214,7 @@ export class LogWriter implements DurableLog {
     file.writeDurably(buffer.bytes, 0, end, 0, written);
   }
 
-  #written(pending: Pending, crc: number, error: StoreError | undefined): void {
+  #written(pending: Pending, crc: number, error: Problem | undefined): void {
     this.#busy = false;
     if (error !== undefined) this.#fail(error);
     if (this.#failure !== undefined) {
@@ -247,7 +247,7 @@ export class LogWriter implements DurableLog {
     this.#pump();
   }
 
-  #fail(error: StoreError): void {
+  #fail(error: Problem): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     const failed = this.#writing === undefined ? this.#queue.splice(0) : [this.#writing, ...this.#queue.splice(0)];

@@ -6,12 +6,13 @@
  * New files are filled with zeros and synced. So no later write of a batch has to allocate blocks
  * or change the file's length.
  */
+
 import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errnoOf, Problem } from '@quorumsign/base';
 import type { BlockDirectory, BlockFile, ReadableDirectory, WriteDone } from './block-directory.js';
-import { StoreError } from './errors.js';
-import { errorCode, type FileOperation, translateError } from './node-errors.js';
+import { type FileOperation, translateError } from './node-errors.js';
 import type { NodeFileSystem, SyncMode } from './node-file-system.js';
 import { isAt } from './node-lock.js';
 import { LOCK_FILE } from './segment-name.js';
@@ -37,7 +38,7 @@ export class NodeReader implements ReadableDirectory {
       const entries = await this.fs.promises.readdir(this.path, { withFileTypes: true });
       return entries.filter((entry) => entry.isFile()).map((entry) => entry.name);
     } catch (error) {
-      if (errorCode(error) === 'ENOENT') throw new StoreError({ code: 'STORE_MISSING', directory: this.path });
+      if (errnoOf(error) === 'ENOENT') throw new Problem('STORE_MISSING', `there is no store in ${this.path}`);
       throw translateError(error, 'list', this.path);
     }
   }
@@ -105,7 +106,7 @@ export class NodeDirectory extends NodeReader implements BlockDirectory {
   }
 }
 
-/** Makes the names in a directory durable. @throws StoreError `STORE_SYNC_FAILED`, `STORE_FULL` */
+/** Makes the names in a directory durable. @throws Problem `STORE_SYNC_FAILED`, `STORE_FULL` */
 export async function syncDirectory(fs: NodeFileSystem, path: string): Promise<void> {
   await attempt('sync', path, async () => {
     const handle = await fs.promises.open(path, constants.O_RDONLY);

@@ -1,5 +1,6 @@
 /** The only place where errors of node:fs become errors of the store. */
-import { StoreError } from './errors.js';
+
+import { errnoOf, isProblem, Problem } from '@quorumsign/base';
 
 /**
  * The operation that failed. A failed `write` or `sync` leaves unknown bytes on the disk; the
@@ -21,17 +22,14 @@ export type FileOperation =
 const FULL = new Set(['ENOSPC', 'EDQUOT']);
 
 /** Translates a failure of `operation` on `file`. */
-export function translateError(error: unknown, operation: FileOperation, file: string): StoreError {
-  if (error instanceof StoreError) return error;
+export function translateError(error: unknown, operation: FileOperation, file: string): Problem {
+  if (isProblem(error, 'store')) return error;
   const cause = error instanceof Error ? error : new Error(String(error));
-  const code = errorCode(error);
-  if (code !== undefined && FULL.has(code)) return new StoreError({ code: 'STORE_FULL', operation, file }, { cause });
-  const uncertain = operation === 'write' || operation === 'sync';
-  const reason = cause.message;
-  return new StoreError({ code: uncertain ? 'STORE_SYNC_FAILED' : 'STORE_IO', operation, file, reason }, { cause });
-}
-
-/** The `code` of a system error. */
-export function errorCode(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
+  const failed = `${operation} of ${file} failed`;
+  if (FULL.has(errnoOf(error) ?? '')) return new Problem('STORE_FULL', `${failed}: no space left`, { cause });
+  if (operation !== 'write' && operation !== 'sync')
+    return new Problem('STORE_IO', `${failed} (${cause.message})`, { cause });
+  return new Problem('STORE_SYNC_FAILED', `${failed} (${cause.message}): it is not known what reached the disk`, {
+    cause,
+  });
 }

@@ -7,18 +7,19 @@
  * it, so this uses a native package. The package is loaded only when a store is opened.
  */
 /// <reference path="./fs-native-extensions.d.ts" />
+
 import { existsSync, promises } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import { StoreError } from './errors.js';
-import { errorCode, translateError } from './node-errors.js';
+import { errnoOf, Problem } from '@quorumsign/base';
+import { translateError } from './node-errors.js';
 import type { NodeFileSystem } from './node-file-system.js';
 import { LOCK_FILE } from './segment-name.js';
 
 /**
  * Locks a directory until the returned handle is closed.
  *
- * @throws StoreError `STORE_LOCKED`, `STORE_PLATFORM`, `STORE_IO`
+ * @throws Problem `STORE_LOCKED`, `STORE_PLATFORM`, `STORE_IO`
  */
 export async function lockDirectory(fs: Pick<NodeFileSystem, 'promises'>, directory: string): Promise<FileHandle> {
   const tryLock = await loadLock();
@@ -32,7 +33,7 @@ export async function lockDirectory(fs: Pick<NodeFileSystem, 'promises'>, direct
     throw translateError(error, 'lock', path);
   }
   await handle.close();
-  throw new StoreError({ code: 'STORE_LOCKED', directory });
+  throw new Problem('STORE_LOCKED', `${directory} is held by another process`);
 }
 
 /** The same lock for a directory that is no store, and keeps no file of it. @throws as `lockDirectory` */
@@ -48,7 +49,7 @@ export async function whileLocked<T>(directory: string, work: () => Promise<T>):
 /**
  * Checks that stores can be locked on this machine. It takes no lock.
  *
- * @throws StoreError `STORE_PLATFORM`
+ * @throws Problem `STORE_PLATFORM`
  */
 export async function checkLockLoads(): Promise<void> {
   await loadLock();
@@ -62,7 +63,11 @@ async function loadLock(): Promise<(fd: number) => boolean> {
     // By this file the package decides that it needs a build for musl, and it has none.
     const libc = existsSync('/etc/alpine-release') ? '-musl' : '';
     const platform = `${process.platform}-${process.arch}${libc}`;
-    throw new StoreError({ code: 'STORE_PLATFORM', platform, reason: errorCode(cause) ?? String(cause) }, { cause });
+    throw new Problem(
+      'STORE_PLATFORM',
+      `the lock that keeps a cosigner from running twice does not load on this ${platform} machine (${errnoOf(cause) ?? String(cause)})`,
+      { cause },
+    );
   }
 }
 
@@ -75,7 +80,7 @@ export async function isAt(fs: Pick<NodeFileSystem, 'promises'>, path: string, h
     const [opened, found] = await Promise.all([handle.stat(), fs.promises.stat(path)]);
     return opened.ino === found.ino && opened.dev === found.dev;
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') return false;
+    if (errnoOf(error) === 'ENOENT') return false;
     throw error;
   }
 }

@@ -2,11 +2,12 @@
  * Stores in directories of the file system. This file puts together the log, the lock, node:fs and
  * the system's randomness.
  */
+
 import { randomBytes } from 'node:crypto';
 import nodeFs, { constants } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { isProblem, Problem } from '@quorumsign/base';
 import type { DurableLog, LogRecord, StoreIdentity } from './durable-log.js';
-import { StoreError } from './errors.js';
 import { readLog, type StoreInspection } from './inspection.js';
 import type { LogOptions } from './limits.js';
 import { createLog, type OpenOptions, openLog } from './log-opening.js';
@@ -33,7 +34,7 @@ export interface NodeStoreDeps {
  * that leaves no store, and the caller may call this again.
  *
  * @param directory - created with mode 0700 if missing
- * @throws StoreError `STORE_EXISTS`, `STORE_LOCKED`, `STORE_FULL`, `STORE_SYNC_FAILED`, `STORE_IO`,
+ * @throws Problem `STORE_EXISTS`, `STORE_LOCKED`, `STORE_FULL`, `STORE_SYNC_FAILED`, `STORE_IO`,
  *   `STORE_LIMIT`
  */
 export async function createStore(
@@ -58,7 +59,7 @@ export async function createStore(
  * Locks, recovers and opens a store. On return, everything that was recovered has been written and
  * synced again.
  *
- * @throws StoreError any code but `STORE_EXISTS` and `STORE_CLOSED`
+ * @throws Problem `store` any code but `STORE_EXISTS` and `STORE_CLOSED`
  */
 export async function openStore(
   directory: string,
@@ -69,7 +70,7 @@ export async function openStore(
   const path = resolve(directory);
   // Checked before locking, so that a mistyped path does not get a lock file.
   const files = await new NodeReader(path, deps.fs ?? nodeFs).list();
-  if (listSegments(files).length === 0) throw new StoreError({ code: 'STORE_MISSING', directory: path });
+  if (listSegments(files).length === 0) throw new Problem('STORE_MISSING', `there is no store in ${path}`);
   const locked = await openDirectory(path, deps);
   try {
     return await openLog(locked, identity, options);
@@ -84,7 +85,7 @@ export async function hasStore(directory: string, deps: Pick<NodeStoreDeps, 'fs'
   try {
     return listSegments(await new NodeReader(resolve(directory), deps.fs ?? nodeFs).list()).length > 0;
   } catch (error) {
-    if (error instanceof StoreError && error.detail.code === 'STORE_MISSING') return false;
+    if (isProblem(error, 'STORE_MISSING')) return false;
     throw error;
   }
 }
@@ -93,7 +94,7 @@ export async function hasStore(directory: string, deps: Pick<NodeStoreDeps, 'fs'
  * Reads a store for inspection. Takes no lock and writes nothing. The store may be in use; then the
  * last batch may look torn.
  *
- * @throws StoreError `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_IO`
+ * @throws Problem `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_IO`
  */
 export function readStore(directory: string, deps: Pick<NodeStoreDeps, 'fs'> = {}): Promise<StoreInspection> {
   return readLog(new NodeReader(resolve(directory), deps.fs ?? nodeFs));

@@ -13,10 +13,10 @@
  * by that one copy. The newest segment is read first. So the copy of an older segment is never from
  * an earlier time than that of a newer one.
  */
+import { Problem } from '@quorumsign/base';
 import type { ReadableDirectory } from './block-directory.js';
 import { beginsWithSnapshot, ChainWalk, damaged, readSegment, type SegmentBytes } from './chain-walk.js';
 import type { LogRecord, Position, StoreIdentity } from './durable-log.js';
-import { StoreError } from './errors.js';
 import { formatStoreId, type SegmentHeader } from './segment-header.js';
 import { listSegments, type SegmentName } from './segment-name.js';
 
@@ -49,11 +49,11 @@ export interface Recovery {
 /**
  * Recovers what a directory holds.
  *
- * @throws StoreError `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_IO`
+ * @throws Problem `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_IO`
  */
 export async function recoverLog(directory: ReadableDirectory): Promise<Recovery> {
   const segments = listSegments(await directory.list());
-  if (segments.length === 0) throw new StoreError({ code: 'STORE_MISSING', directory: directory.path });
+  if (segments.length === 0) throw new Problem('STORE_MISSING', `there is no store in ${directory.path}`);
   const { header, loaded } = await loadFromBase(directory, segments);
   const walk = new ChainWalk(loaded[0], header);
   for (const segment of loaded) walk.follow(segment);
@@ -84,11 +84,11 @@ export function recoveredPosition(recovery: Recovery): Position {
   return { storeId: formatStoreId(recovery.header.storeId), batches: recovery.lastBatch };
 }
 
-/** Refuses the store of another cluster or cosigner. @throws StoreError `STORE_FOREIGN` */
+/** Refuses the store of another cluster or cosigner. @throws Problem `STORE_FOREIGN` */
 export function checkOwner(found: StoreIdentity, expected: StoreIdentity): void {
   for (const field of ['cluster', 'cosigner'] as const) {
     if (found[field] === expected[field]) continue;
-    throw new StoreError({ code: 'STORE_FOREIGN', field, expected: expected[field], found: found[field] });
+    throw new Problem('STORE_FOREIGN', `this store belongs to ${field} ${found[field]}, not to ${expected[field]}`);
   }
 }
 

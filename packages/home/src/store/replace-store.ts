@@ -5,10 +5,10 @@
 import nodeFs from 'node:fs';
 import { readdir, readlink, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { errnoOf, isMissing, Problem } from '@quorumsign/base';
 import type { LogRecord, StoreIdentity } from './durable-log.js';
-import { StoreError } from './errors.js';
 import { syncDirectory } from './node-directory.js';
-import { errorCode, translateError } from './node-errors.js';
+import { translateError } from './node-errors.js';
 import { lockDirectory } from './node-lock.js';
 import { createStore } from './node-store.js';
 
@@ -26,7 +26,7 @@ const RETIRED_MAX = 1000;
  * @param directory - of the store, or a link to it
  * @param newRecords - called after the old store is locked, so that nobody writes to it any more
  * @returns where the old store is now; undefined if there was none
- * @throws StoreError `STORE_LOCKED`, `STORE_PLACE`, `STORE_FULL`, `STORE_SYNC_FAILED`, `STORE_IO`;
+ * @throws Problem `STORE_LOCKED`, `STORE_PLACE`, `STORE_FULL`, `STORE_SYNC_FAILED`, `STORE_IO`;
  *   any error of `newRecords`, and then nothing was changed
  */
 export async function replaceStore(
@@ -48,7 +48,7 @@ export async function replaceStore(
 /**
  * The folders in which {@link replaceStore} has kept the earlier stores of this place.
  *
- * @throws StoreError `STORE_PLACE`, `STORE_IO`
+ * @throws Problem `STORE_PLACE`, `STORE_IO`
  */
 export async function retiredStores(directory: string): Promise<string[]> {
   return await retiredBeside(await findPlace(resolve(directory)));
@@ -84,7 +84,7 @@ async function replace(
   }
 }
 
-/** The folder itself, after following links. @throws StoreError `STORE_PLACE` */
+/** The folder itself, after following links. @throws Problem `STORE_PLACE` */
 async function findPlace(directory: string): Promise<string> {
   if (!(await isThere(directory))) {
     const link = await readlink(directory).catch(() => undefined);
@@ -95,7 +95,10 @@ async function findPlace(directory: string): Promise<string> {
     if ((await isThere(dirname(target))) && (await retiredBeside(target)).length > 0) return target;
     // The link's volume is missing. A new store in place of the link would be on another volume,
     // and the old store could come back with its own volume.
-    throw new StoreError({ code: 'STORE_PLACE', directory, found: 'a link that leads nowhere' });
+    throw new Problem(
+      'STORE_PLACE',
+      `${directory} is a link that leads nowhere, so it cannot be renamed; nothing was changed. Mount its volume; only if that is gone for good, remove the link`,
+    );
   }
   const path = await realpath(directory);
   const [own, parent] = await Promise.all([stat(path), stat(dirname(path))]);
@@ -107,7 +110,7 @@ async function retire(path: string, name: string): Promise<void> {
   try {
     await rename(path, name);
   } catch (error) {
-    if (errorCode(error) !== 'EBUSY' && errorCode(error) !== 'EXDEV') throw error;
+    if (errnoOf(error) !== 'EBUSY' && errnoOf(error) !== 'EXDEV') throw error;
     // A folder of the same device may be mounted here. Until the rename fails, it looks like any
     // other folder.
     await rm(`${path}.new`, { recursive: true, force: true });
@@ -115,8 +118,9 @@ async function retire(path: string, name: string): Promise<void> {
   }
 }
 
-function mountPoint(directory: string, cause?: unknown): StoreError {
-  return new StoreError({ code: 'STORE_PLACE', directory, found: 'a mount point' }, { cause });
+function mountPoint(directory: string, cause?: unknown): Problem {
+  const text = `${directory} is a mount point, so it cannot be renamed; nothing was changed. Mount the volume at the directory above, or elsewhere with the store as a directory in it and a link to that here. The directory above the store must belong to the user of the cosigner`;
+  return new Problem('STORE_PLACE', text, { cause });
 }
 
 async function freeName(path: string): Promise<string> {
@@ -132,7 +136,7 @@ async function isThere(path: string): Promise<boolean> {
     await stat(path);
     return true;
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return false;
+    if (isMissing(error)) return false;
     throw translateError(error, 'open', path);
   }
 }

@@ -6,8 +6,8 @@
  * log, like the failure of a write: a disk without room for the next segment has no room for the
  * next mark either.
  */
+import { Problem } from '@quorumsign/base';
 import type { BlockDirectory, BlockFile } from './block-directory.js';
-import { StoreError } from './errors.js';
 import { segmentName, temporaryName } from './segment-name.js';
 
 /** A segment open for writing. */
@@ -20,11 +20,7 @@ export interface OpenSegment {
  * Creates a segment of zeros. It gets its name only after its whole length is synced. On return the
  * name is durable too.
  */
-export async function makeSegment(
-  directory: BlockDirectory,
-  sequence: number,
-  sizeBytes: number,
-): Promise<OpenSegment> {
+async function makeSegment(directory: BlockDirectory, sequence: number, sizeBytes: number): Promise<OpenSegment> {
   const name = segmentName(sequence);
   const temporary = temporaryName(name);
   await (await directory.create(temporary, sizeBytes)).close();
@@ -42,14 +38,14 @@ export async function publishSegment(directory: BlockDirectory, sequence: number
 /** The files of an open log. Only the batches in the active segment are written elsewhere. */
 export class SegmentFiles {
   /** Called with the first failure. The log that owns this object sets it. */
-  onFailure: (error: StoreError) => void = () => {};
+  onFailure: (error: Problem) => void = () => {};
   readonly #directory: BlockDirectory;
   readonly #segmentBytes: number;
   /** Names of segments older than the active one. */
   #retired: string[] = [];
   #sequenceMax: number;
   #next: Promise<OpenSegment> | undefined;
-  #failure: StoreError | undefined;
+  #failure: Problem | undefined;
   /** Tasks run one at a time. So at most one other transfer competes with the write of a mark. */
   #tasks: Promise<unknown> = Promise.resolve();
 
@@ -97,10 +93,14 @@ export class SegmentFiles {
     this.#runAlone(() => removeFiles(this.#directory, files));
   }
 
-  /** @throws StoreError `STORE_GONE`, `STORE_IO` */
+  /** @throws Problem `STORE_GONE`, `STORE_IO` */
   async assertInPlace(): Promise<void> {
     const { path } = this.#directory;
-    if (!(await this.#directory.isInPlace())) throw new StoreError({ code: 'STORE_GONE', directory: path });
+    if (!(await this.#directory.isInPlace()))
+      throw new Problem(
+        'STORE_GONE',
+        `${path} was removed or replaced while this cosigner ran, so nothing is signed any more`,
+      );
   }
 
   /** Waits for running tasks, closes everything and releases the lock. */
@@ -117,7 +117,7 @@ export class SegmentFiles {
       if (this.#failure !== undefined) throw this.#failure;
       return task();
     });
-    this.#tasks = result.catch((error: StoreError) => {
+    this.#tasks = result.catch((error: Problem) => {
       this.#failure ??= error;
       this.onFailure(error);
     });

@@ -18,17 +18,16 @@
  * segment costs no sync of its own. A root segment begins with a snapshot of the store, and gets
  * its name only after a sync. So a broken header there is damage, and not an interrupted write.
  */
-import { FORMATS } from '@quorumsign/base';
+import { FORMATS, Problem } from '@quorumsign/base';
 import { BLOCK_BYTES, copyOf } from './block-directory.js';
 import { crc32c } from './crc32c.js';
 import type { StoreIdentity } from './durable-log.js';
-import { StoreError } from './errors.js';
 
 /** The format this release writes, and the only one it reads. */
 export const FORMAT_VERSION: number = FORMATS.storeFile.version;
 
 /** Longest cluster or cosigner name, in bytes of UTF-8. */
-export const IDENTITY_BYTES_MAX = 255;
+const IDENTITY_BYTES_MAX = 255;
 
 /** Bytes. */
 export const STORE_ID_BYTES = 16;
@@ -105,7 +104,7 @@ export function decodeSegmentHeader(bytes: Uint8Array): HeaderVerdict {
 /**
  * Refuses a cluster or cosigner name that a header cannot hold.
  *
- * @throws StoreError `STORE_LIMIT`
+ * @throws Problem `STORE_LIMIT`
  */
 export function checkIdentity(identity: StoreIdentity): void {
   encodeName('cluster', identity.cluster);
@@ -121,7 +120,7 @@ function encodeName(what: string, name: string): Uint8Array {
   const bytes = new TextEncoder().encode(name);
   if (bytes.length === 0 || bytes.length > IDENTITY_BYTES_MAX) {
     const expected = `1 to ${IDENTITY_BYTES_MAX} bytes of UTF-8`;
-    throw new StoreError({ code: 'STORE_LIMIT', what: `${what} name`, expected, found: `${bytes.length}` });
+    throw new Problem('STORE_LIMIT', `${what} name: expected ${expected}, found ${bytes.length}`);
   }
   return bytes;
 }

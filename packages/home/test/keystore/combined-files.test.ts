@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { ownVectors } from '../../../../test/support/vectors.js';
-import { importValidatorKey } from '../../src/keystore/validator-key.js';
-import { importValidatorState } from '../../src/keystore/validator-state.js';
+import { importValidatorKey } from '../../src/other-signers/validator-key.js';
+import { importValidatorState } from '../../src/other-signers/validator-state.js';
 import type { KeyFile } from './vectors.js';
 
 const files = ownVectors<{ old: KeyFile & { last_height: string }; 'gen-validator': { Key: KeyFile } }>(

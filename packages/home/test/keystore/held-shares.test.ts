@@ -1,10 +1,10 @@
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { listAllShares } from '../../src/keystore/encrypt-shares.js';
-import { KeystoreError } from '../../src/keystore/errors.js';
 import { heldShareFolder, holdShare, listHeldShares, useHeldShare } from '../../src/keystore/held-shares.js';
 import { readPublicPart, readShare, writeShare } from '../../src/keystore/share-files.js';
 import { removeUnfinishedShareSets } from '../../src/keystore/share-sets.js';
@@ -91,5 +91,5 @@ it('a share in use is never replaced', async () => {
   await writeShare({ directory, chainId }, old.group, old.share);
   await holdShare({ directory, chainId }, key);
   const refused = await useHeldShare({ directory, chainId }, FIRST, key).catch((error: unknown) => error);
-  expect(refused instanceof KeystoreError && refused.detail.code).toBe('KEY_FILE_EXISTS');
+  expect(refused instanceof Problem && refused.code).toBe('KEY_FILE_EXISTS');
 });

@@ -3,24 +3,24 @@ import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NewerFormatError } from '@quorumsign/base';
+import { isProblem, Problem } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { afterAll, describe, expect, it } from 'vitest';
 import { rememberKeys } from '../../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../../test/support/vectors.js';
-import { checkShare } from '../../src/keystore/check-share.js';
-import { KeystoreError } from '../../src/keystore/errors.js';
-import { KEY_FILE_BYTES_MAX } from '../../src/keystore/private-file.js';
+import { checkShare } from '../../src/checks/shares.js';
+import { KEY_FILE_BYTES_MAX } from '../../src/files/private-file.js';
+import { addressOf } from '../../src/keystore/ed25519.js';
 import {
   chainFileName,
-  isShareEncrypted,
+  findShare,
   listShares,
   readGroup,
   readShare,
   writeShare,
 } from '../../src/keystore/share-files.js';
-import { addressOf, importValidatorKey } from '../../src/keystore/validator-key.js';
-import { importValidatorState } from '../../src/keystore/validator-state.js';
+import { importValidatorKey } from '../../src/other-signers/validator-key.js';
+import { importValidatorState } from '../../src/other-signers/validator-state.js';
 import { keyVectors } from './vectors.js';
 
 rememberKeys();
@@ -59,7 +59,7 @@ describe('a share file', () => {
       const directory = await folder();
       const options = { directory, chainId, passphrase, workFactor: 4 };
       await writeShare(options, group, share);
-      expect(await isShareEncrypted(directory, chainId)).toBe(passphrase !== undefined);
+      expect((await findShare(directory, chainId)).encrypted).toBe(passphrase !== undefined);
       const read = await readGroup(directory, chainId);
       frost.checkGroup(read);
       expect(read).toEqual(group);
@@ -98,7 +98,7 @@ describe('a share file', () => {
     const asked = { ...options, identifier: 1, group };
     for (let length = 0; length < good.length; length += 7) {
       await writeFile(file, good.subarray(0, length));
-      await expect(readShare(asked, frost)).rejects.toThrow(KeystoreError);
+      await expect(readShare(asked, frost)).rejects.toThrow(Problem);
     }
     for (let bit = 0; bit < good.length * 8; bit += 13) {
       const flipped = Buffer.from(good);
@@ -107,7 +107,7 @@ describe('a share file', () => {
       // which is not what this tests.
       if (bit >> 3 < good.indexOf('\n---')) continue;
       await writeFile(file, flipped, IN_PLACE);
-      await expect(readShare(asked, frost)).rejects.toThrow(KeystoreError);
+      await expect(readShare(asked, frost)).rejects.toThrow(Problem);
     }
   });
 
@@ -123,9 +123,9 @@ describe('a share file', () => {
       await writeFile(file, flipped, IN_PLACE);
       const found = await readShare({ ...options, identifier: 1, group }, frost).catch((error: unknown) => error);
       // Nothing tells a flipped bit in the version from a newer release. It is refused all the same.
-      if (found instanceof NewerFormatError && /^\{"version":[359],/.test(flipped.toString())) continue;
-      expect(found, `bit ${bit}`).toBeInstanceOf(KeystoreError);
-      expect(String(found)).toMatch(/^KeystoreError: KEY_FILE_(MALFORMED|MISMATCH)/);
+      if (isProblem(found, 'NEWER_RELEASE') && /^\{"version":[359],/.test(flipped.toString())) continue;
+      expect(found, `bit ${bit}`).toBeInstanceOf(Problem);
+      expect(String(found)).toMatch(/^Problem: KEY_FILE_(MALFORMED|MISMATCH)/);
     }
   });
 
@@ -257,7 +257,7 @@ describe('the public part', () => {
       await writeFile(file, flipped, IN_PLACE);
       const found = await load().catch((error: unknown) => error);
       // A flipped bit in white space may give other white space.
-      if (found instanceof Error) expect(found.name).toMatch(/^(Keystore|Frost)Error$/);
+      if (found instanceof Error) expect(String(found)).toMatch(/^(Problem: KEY_FILE_|FrostError)/);
       else expect(found, `byte ${index}`).toEqual(group);
     }
   });
@@ -300,7 +300,7 @@ describe('the list of shares', () => {
     await writeShare({ directory, chainId: 'b', passphrase: undefined }, group, share);
     await writeFile(join(directory, 'b.age'), '');
     await expect(listShares(directory)).rejects.toThrow(/KEY_FILE_MISMATCH.*chain b has a second share/);
-    await expect(isShareEncrypted(directory, 'b')).rejects.toThrow(/KEY_FILE_MISMATCH/);
+    await expect(findShare(directory, 'b')).rejects.toThrow(/KEY_FILE_MISMATCH/);
     await expect(listShares(join(directory, 'none'))).rejects.toThrow(/KEY_FILE_MISSING/);
     await chmod(directory, 0o755);
     await expect(listShares(directory)).rejects.toThrow(/KEY_FILE_PERMISSIONS.*chmod 700/);
@@ -499,7 +499,7 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
   ])('are refused with %j in a state, and the error says what was expected', async (change, problem) => {
     const file = await write({ ...vectors.state_after_prevote, ...change });
     const error = await importValidatorState(file).catch((caught: unknown) => caught);
-    expect(String(error)).toBe(`KeystoreError: KEY_FILE_MALFORMED: ${file}: ${problem}`);
+    expect(String(error)).toBe(`Problem: KEY_FILE_MALFORMED: ${file}: ${problem}`);
   });
 
   const SECRET = 'c2VjcmV0IHZhbHVl*';
@@ -519,7 +519,7 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
   ])('are refused with %j in a key, and the error repeats nothing of the file', async (change, problem) => {
     const file = await write({ ...vectors.ed25519.priv_validator_key_json, ...change });
     const error = await importValidatorKey(file).catch((caught: unknown) => caught);
-    expect(String(error)).toBe(`KeystoreError: KEY_FILE_MALFORMED: ${file}: ${problem}`);
+    expect(String(error)).toBe(`Problem: KEY_FILE_MALFORMED: ${file}: ${problem}`);
   });
 
   it('are refused with any bit flipped, or give the same key', async () => {
@@ -531,7 +531,7 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
       flipped.writeUInt8(flipped.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
       await writeFile(file, flipped, IN_PLACE);
       const found = await importValidatorKey(file).catch((error: unknown) => error);
-      if (found instanceof KeystoreError) expect(found.message).not.toContain(secret.slice(4, 24));
+      if (isProblem(found, 'key')) expect(found.message).not.toContain(secret.slice(4, 24));
       else expect(found, `bit ${bit}`).toMatchObject({ address: vectors.ed25519.address.toUpperCase() });
     }
   });

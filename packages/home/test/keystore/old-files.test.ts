@@ -25,14 +25,14 @@ vi.resetModules();
 afterAll(() => void vi.resetModules());
 const { listDiskShares } = await import('../../src/keystore/disk-shares.js');
 const { readHomeKey } = await import('../../src/keystore/home-key.js');
-const { removePrivate } = await import('../../src/keystore/private-file.js');
+const { removePrivate } = await import('../../src/files/private-file.js');
 const { finishKeyRemovals, removeKeyOfChain } = await import('../../src/keystore/remove-key.js');
 const { rotatePassphrase } = await import('../../src/keystore/rotate-passphrase.js');
 const { readGroup, readShare, writeShare } = await import('../../src/keystore/share-files.js');
 const { shareSetFolder } = await import('../../src/keystore/share-sets.js');
 const { keepSpares } = await import('../../src/keystore/spare-shares.js');
 const { removeShareSet } = await import('../../src/keystore/spent-shares.js');
-const { addressOf } = await import('../../src/keystore/validator-key.js');
+const { addressOf } = await import('../../src/keystore/ed25519.js');
 
 const frost = await loadFrost();
 const random = (length: number) => Uint8Array.from(randomBytes(length));

@@ -15,7 +15,7 @@ vi.mock('node:fs/promises', async (original) => ({
 // Other test files of this worker must not share modules with this one.
 vi.resetModules();
 afterAll(() => void vi.resetModules());
-const { writePrivateFile } = await import('../../src/keystore/private-file.js');
+const { writePrivateFile } = await import('../../src/files/private-file.js');
 
 it('a file in new folders on a read-only disk is not called missing', async () => {
   const disk = mkdtempSync(join(tmpdir(), 'quorumsign-read-only-'));

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodeVoteSignBytes, floorMark, type MarkRecord, parseSignBytes } from '@quorumsign/sign-state';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderTmkmsKey } from '../../src/keystore/render-signer-files.js';
-import { renderSignerState } from '../../src/keystore/render-signer-state.js';
-import { importValidatorState } from '../../src/keystore/validator-state.js';
+import { renderTmkmsKey } from '../../src/other-signers/render-keys.js';
+import { renderSignerState } from '../../src/other-signers/render-state.js';
+import { importValidatorState } from '../../src/other-signers/validator-state.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-render-'));
 afterAll(() => rm(folder, { recursive: true }));

@@ -5,12 +5,11 @@ import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { CHAIN_ID_BYTES_MAX, nextKeyId, parseSignBytes } from '@quorumsign/sign-state';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { addressOf, privateKeyOf, publicKeyOf } from '../../src/keystore/ed25519.js';
 import { finishKeyRemovals, removeKeyOfChain } from '../../src/keystore/remove-key.js';
 import { openSeed, sealSeed } from '../../src/keystore/sealed-seed.js';
-import { privateKeyOf, publicKeyOf } from '../../src/keystore/seed.js';
 import { findSealedSeed, keepSealedSeed, seedFileName } from '../../src/keystore/seed-files.js';
 import { writeShare } from '../../src/keystore/share-files.js';
-import { addressOf } from '../../src/keystore/validator-key.js';
 
 const frost = await loadFrost();
 const random = (length: number): Uint8Array => Uint8Array.from(randomBytes(length));

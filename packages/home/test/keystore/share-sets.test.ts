@@ -44,7 +44,8 @@ describe('the key of a home', () => {
     const back = await readShare({ directory, chainId, homeKey: found, identifier: 1, group }, frost);
     expect(back.exportBytes()).toEqual(share.exportBytes());
     await expect(readHomeKey({ directory, passphrase: 'wrong' })).rejects.toMatchObject({
-      detail: { code: 'KEY_FILE_LOCKED', problem: expect.stringContaining('wrong passphrase') },
+      code: 'KEY_FILE_LOCKED',
+      text: expect.stringContaining('wrong passphrase'),
     });
   });
 

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { listDiskShares } from '../../src/keystore/disk-shares.js';
+import { addressOf } from '../../src/keystore/ed25519.js';
 import { createHomeKey, generateHomeKey, readHomeKey } from '../../src/keystore/home-key.js';
 import { replaceHomeKey, rotatePassphrase } from '../../src/keystore/rotate-passphrase.js';
 import { readShare, writeShare } from '../../src/keystore/share-files.js';
 import { type EpochName, listEpochs, shareSetFolder, writeShareSet } from '../../src/keystore/share-sets.js';
 import { removeShareSet, removeSpentShares } from '../../src/keystore/spent-shares.js';
-import { addressOf } from '../../src/keystore/validator-key.js';
 
 const frost = await loadFrost();
 const random = (length: number) => Uint8Array.from(randomBytes(length));

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
-import { importValidatorState, type ValidatorState } from '../../src/keystore/validator-state.js';
+import { importValidatorState, type ValidatorState } from '../../src/other-signers/validator-state.js';
 
 const timestamp = { seconds: 9n, nanos: 0 };
 const bytes = encodeVoteSignBytes({

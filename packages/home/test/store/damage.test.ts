@@ -1,11 +1,11 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isProblem, type Problem } from '@quorumsign/base';
 import { MemoryDisk, memoryStore } from '@quorumsign/testkit/memory-store';
 import { describe, expect, it } from 'vitest';
 import { BLOCK_BYTES } from '../../src/store/block-directory.js';
 import type { LogRecord } from '../../src/store/durable-log.js';
-import { StoreError } from '../../src/store/errors.js';
 import { createStore, openStore, readStore } from '../../src/store/node-store.js';
 import { IDENTITY, record, STORE_ID, texts } from './records.js';
 
@@ -14,13 +14,11 @@ const RECORD_BYTES = 700;
 const ALL = ['r0', 'r1', 'r2', 'r3'];
 
 /** The texts that were read, or the error. */
-async function outcomeOf(
-  read: () => Promise<{ records: readonly LogRecord[] }>,
-): Promise<readonly string[] | StoreError> {
+async function outcomeOf(read: () => Promise<{ records: readonly LogRecord[] }>): Promise<readonly string[] | Problem> {
   try {
     return texts((await read()).records);
   } catch (error) {
-    if (error instanceof StoreError) return error;
+    if (isProblem(error, 'store')) return error;
     throw error;
   }
 }
@@ -29,8 +27,8 @@ async function outcomeOf(
  * An error must name the file and the offset. Without an error all records must be there. Only the
  * last batch may be missing, because it looks torn.
  */
-function judge(outcome: readonly string[] | StoreError, where: string): 'said' | 'whole' | 'torn' {
-  if (outcome instanceof StoreError) {
+function judge(outcome: readonly string[] | Problem, where: string): 'said' | 'whole' | 'torn' {
+  if (isProblem(outcome, 'store')) {
     if (!/^STORE_DAMAGED: .*segment-[0-9a-f]+, byte \d+: expected |^STORE_VERSION: .*segment-/.test(outcome.message))
       expect.fail(`${where}: ${outcome.message}`);
     return 'said';

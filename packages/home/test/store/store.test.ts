@@ -2,6 +2,7 @@ import nodeFs from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import {
   type CrashOutcome,
   KEEPS_UNSYNCED,
@@ -13,7 +14,6 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { crc32c } from '../../src/store/crc32c.js';
 import type { DurableLog, LogRecord } from '../../src/store/durable-log.js';
-import { StoreError } from '../../src/store/errors.js';
 import type { LogOptions } from '../../src/store/limits.js';
 import { createStore, openStore, readStore } from '../../src/store/node-store.js';
 import { replaceStore } from '../../src/store/replace-store.js';
@@ -357,7 +357,7 @@ describe('a damaged store', () => {
         const found = texts(records);
         expect(found).toEqual(found.map((_, at) => `r${at}`));
       } catch (error) {
-        expect(error).toBeInstanceOf(StoreError);
+        expect(error).toBeInstanceOf(Problem);
         expect(String(error)).toMatch(/STORE_DAMAGED|STORE_VERSION/);
         damaged++;
       }

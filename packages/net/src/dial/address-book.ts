@@ -11,7 +11,7 @@
 
 import { isIP } from 'node:net';
 import { type Clock, type Logger, silentLogger } from '@quorumsign/base';
-import { type Lookup, threadPoolLookup } from './lookup.js';
+import { type Lookup, threadPoolLookup } from './lookup-processes.js';
 
 /** A healthy name server answers within this time. A node that starts waits 3 s for its signer. */
 export const PATIENCE_MS = 250;

@@ -1,5 +1,6 @@
 /**
- * Runs the system's resolver in a child process.
+ * Runs the system's resolver in a child process. It is `getaddrinfo`, so `/etc/hosts`, search domains
+ * and `nsswitch.conf` apply.
  *
  * `getaddrinfo` blocks a thread until the name servers answer or time out, and cannot be cancelled.
  * In this process it would share four threads with the disk syncs of signatures, and `process.exit`
@@ -10,8 +11,26 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { ADDRCONFIG } from 'node:dns';
+import { lookup } from 'node:dns/promises';
 import type { Clock, Logger } from '@quorumsign/base';
-import { LOOKUP_OPTIONS, type Lookup, threadPoolLookup } from './lookup.js';
+
+/**
+ * Resolves with all addresses of a name, the preferred one first. Rejects with an error whose
+ * `code` is `ENOTFOUND` if the name does not exist. Any other code means that there is no answer.
+ */
+export type Lookup = (host: string) => Promise<readonly string[]>;
+
+/** As `net.connect` does, this leaves out IPv6 on a machine that has no IPv6 address. */
+const LOOKUP_OPTIONS = { all: true, hints: ADDRCONFIG } as const;
+
+/**
+ * Looks up in this process. Node.js runs only two such lookups at a time, and cannot cancel them.
+ * So two names without an answer delay all other names, and the exit of the process.
+ * `LookupProcesses` has neither problem.
+ */
+export const threadPoolLookup: Lookup = async (host) =>
+  (await lookup(host, LOOKUP_OPTIONS)).map(({ address }) => address);
 
 /** One child runs this many lookups at a time. More lookups start another child. */
 export const LOOKUPS_PER_PROCESS = 32;

@@ -4,8 +4,9 @@
  */
 
 import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { isProblem, Problem } from '@quorumsign/base';
 import { checkAdminVersion, GIVEN_HEADER, VERSION_HEADER } from './admin-version.js';
-import { ConsoleError, reasonOf } from './errors.js';
+import { reasonOf } from './socket-errors.js';
 
 export interface AdminRequest {
   readonly method: 'GET' | 'POST';
@@ -33,7 +34,7 @@ export const ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
 /**
  * Asks the running cosigner.
  *
- * @throws ConsoleError `ADMIN_UNREACHABLE`, `ADMIN_SILENT`, `ADMIN_ANSWER`; NewerFormatError
+ * @throws Problem `ADMIN_UNREACHABLE`, `ADMIN_SILENT`, `ADMIN_ANSWER`, `NEWER_RELEASE`
  */
 export async function adminRequest(socketPath: string, options: AdminRequest): Promise<AdminAnswer> {
   const given = { [GIVEN_HEADER]: `${options.givenMs ?? Date.now()}` };
@@ -49,7 +50,11 @@ export async function adminRequest(socketPath: string, options: AdminRequest): P
     const body: unknown = JSON.parse(text);
     return { status: response.statusCode ?? 0, body };
   } catch (cause) {
-    throw new ConsoleError({ code: 'ADMIN_ANSWER', socketPath, reason: 'something other than JSON' }, { cause });
+    throw new Problem(
+      'ADMIN_ANSWER',
+      `this command cannot read the answer at ${socketPath} (something other than JSON)`,
+      { cause },
+    );
   }
 }
 
@@ -60,11 +65,8 @@ export async function adminRequest(socketPath: string, options: AdminRequest): P
 async function assertAwake(socketPath: string, { timeoutMs = TIMEOUT_MS_DEFAULT }: AdminRequest): Promise<void> {
   const question = { method: 'GET', path: '/', timeoutMs: Math.min(timeoutMs, AWAKE_MS_MAX) } as const;
   const response = await send(socketPath, question).catch((cause: unknown) => {
-    if (!(cause instanceof ConsoleError) || cause.detail.code !== 'ADMIN_SILENT') throw cause;
-    throw new ConsoleError(
-      { ...cause.detail, reason: `${cause.detail.reason}, so the command was not sent` },
-      { cause },
-    );
+    if (!isProblem(cause, 'ADMIN_SILENT')) throw cause;
+    throw new Problem('ADMIN_SILENT', `${cause.text}, so the command was not sent`, { cause });
   });
   response.destroy();
 }
@@ -88,10 +90,7 @@ async function send(
     request.once('socket', (socket) => socket.once('connect', () => (connected = true)));
     request.once('response', resolve);
     request.once('timeout', () => request.destroy(new Error(`silence for ${timeoutMs} ms`)));
-    request.on('error', (cause) => {
-      const code = connected ? 'ADMIN_SILENT' : 'ADMIN_UNREACHABLE';
-      reject(new ConsoleError({ code, socketPath, reason: reasonOf(cause) }, { cause }));
-    });
+    request.on('error', (cause) => reject(connected ? silent(socketPath, cause) : unreachable(socketPath, cause)));
     request.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }
@@ -107,7 +106,24 @@ async function readText(socketPath: string, response: IncomingMessage): Promise<
       chunks.push(chunk);
     }
   } catch (cause) {
-    throw new ConsoleError({ code: 'ADMIN_SILENT', socketPath, reason: reasonOf(cause) }, { cause });
+    throw silent(socketPath, cause);
   }
   return Buffer.concat(chunks).toString('utf8');
+}
+
+function silent(socketPath: string, cause: unknown): Problem {
+  return new Problem('ADMIN_SILENT', `the cosigner at ${socketPath} does not answer: ${reasonOf(cause)}`, { cause });
+}
+
+/** The cosigner may be running as another user. Then the advice must not be to start it again. */
+export function unreachable(socketPath: string, cause: NodeJS.ErrnoException): Problem {
+  const next =
+    cause.code === 'EACCES'
+      ? 'run this command as the user that the cosigner runs as'
+      : 'start it and wait until it logs "started", or give its home with --home DIR';
+  return new Problem(
+    'ADMIN_UNREACHABLE',
+    `cannot reach a running cosigner at ${socketPath}: ${reasonOf(cause)}; ${next}`,
+    { cause },
+  );
 }

@@ -4,14 +4,15 @@
  */
 
 import type { IncomingMessage } from 'node:http';
-import { checkVersion, FORMATS, type NewerFormatError, type Origin } from '@quorumsign/base';
+import type { Problem } from '@quorumsign/base';
+import { checkVersion, FORMATS, type Origin } from '@quorumsign/base';
 
 const HEADER = 'quorumsign-version';
 
 export const VERSION_HEADER: Readonly<Record<string, string>> = { [HEADER]: `${FORMATS.admin.version}` };
 
 /** @returns undefined unless the message is of a newer release */
-export function checkAdminVersion({ headers }: IncomingMessage, origin: Origin): NewerFormatError | undefined {
+export function checkAdminVersion({ headers }: IncomingMessage, origin: Origin): Problem | undefined {
   return checkVersion('admin', Number(headers[HEADER]), origin);
 }
 

@@ -3,8 +3,7 @@
  * picks a free port.
  */
 
-import { parseHostPort } from '@quorumsign/base';
-import { ConsoleError } from './errors.js';
+import { Problem, parseHostPort } from '@quorumsign/base';
 
 export interface ListenAddress {
   /** Without brackets. */
@@ -15,11 +14,15 @@ export interface ListenAddress {
 /**
  * Parses `HOST:PORT`. An IPv6 address must be in brackets.
  *
- * @throws ConsoleError `ADDRESS_INVALID`
+ * @throws Problem `ADDRESS_INVALID`
  */
 export function parseListenAddress(address: string): ListenAddress {
   const parsed = parseHostPort(address);
-  if ('problem' in parsed) throw new ConsoleError({ code: 'ADDRESS_INVALID', address });
+  if ('problem' in parsed)
+    throw new Problem(
+      'ADDRESS_INVALID',
+      `expected HOST:PORT (an IPv6 address in brackets), found ${JSON.stringify(address)}`,
+    );
   return parsed;
 }
 

@@ -6,8 +6,9 @@
 
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { ListenOptions, Socket } from 'node:net';
+import { Problem } from '@quorumsign/base';
 import { ConnectionPlaces } from '../port-guard/connection-places.js';
-import { ConsoleError, reasonOf } from './errors.js';
+import { reasonOf } from './socket-errors.js';
 
 export interface RunningServer {
   /** The actual address: `HOST:PORT` or the socket path. */
@@ -64,11 +65,17 @@ function oneAtATime(respond: RequestListener): RequestListener {
   };
 }
 
-/** @throws ConsoleError `LISTEN_FAILED` */
+/** @throws Problem `LISTEN_FAILED` */
 export async function listen(server: Server, options: ListenOptions, address: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     const failed = (cause: Error): void =>
-      reject(new ConsoleError({ code: 'LISTEN_FAILED', address, reason: reasonOf(cause) }, { cause }));
+      reject(
+        new Problem(
+          'LISTEN_FAILED',
+          `cannot listen on ${address}: ${reasonOf(cause)}; free that address or configure another`,
+          { cause },
+        ),
+      );
     server.once('error', failed);
     server.listen(options, () => {
       server.off('error', failed);

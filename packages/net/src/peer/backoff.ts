@@ -9,9 +9,9 @@
  * do not all dial at the same moment.
  */
 
-import type { RandomBytes } from './dependencies.js';
+import type { RandomBytes } from './transport.js';
 
-export const BACKOFF_MS_MIN = 50;
+const BACKOFF_MS_MIN = 50;
 export const BACKOFF_MS_MAX = 1000;
 /**
  * Wait between probes of a machine that is up but has nothing listening. Such a probe costs both
@@ -19,7 +19,7 @@ export const BACKOFF_MS_MAX = 1000;
  */
 export const REFUSED_MS = 100;
 /** A connection that lasted at least this long ends a series of failures. */
-export const HELD_MS = 1000;
+const HELD_MS = 1000;
 
 export class Backoff {
   readonly #random: RandomBytes;

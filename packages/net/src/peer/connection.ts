@@ -12,10 +12,8 @@
  * - Nothing is delivered after this side has ended the connection.
  */
 
-import type { Clock } from '@quorumsign/base';
+import { type Clock, isProblem } from '@quorumsign/base';
 import { Bundler } from './bundler.js';
-import type { PeerDependencies } from './dependencies.js';
-import { PeerError } from './errors.js';
 import { type AgreedHello, checkHello, connectionIdOf, ID_BYTES, type LocalIdentity, makeHello } from './hello.js';
 import { Liveness } from './liveness.js';
 import {
@@ -28,9 +26,14 @@ import {
   type Goodbye,
   type Packet,
 } from './packet.js';
-import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
 import { Questions } from './questions.js';
-import { type PeerConnection, SEND_QUEUE_BYTES_MAX } from './transport.js';
+import {
+  type PacketStream,
+  type PacketStreamEvents,
+  type PeerConnection,
+  type PeerDependencies,
+  SEND_QUEUE_BYTES_MAX,
+} from './transport.js';
 
 /** Time limit for both hellos, counted from the opened stream (or the dial). */
 export const HANDSHAKE_TIMEOUT_MS = 3000;
@@ -147,7 +150,7 @@ export class Connection implements PacketStreamEvents {
    * Queues a frame.
    *
    * @returns false if the connection is not open or its queue has no room; then nothing is sent
-   * @throws PeerError `FRAME_TOO_LARGE`
+   * @throws Problem `FRAME_TOO_LARGE`
    */
   send(frame: Uint8Array): boolean {
     const packet = encodeFrame(frame);
@@ -196,7 +199,7 @@ export class Connection implements PacketStreamEvents {
     try {
       packet = decodePacket(bytes);
     } catch (error) {
-      if (!(error instanceof PeerError)) throw error;
+      if (!isProblem(error, 'link')) throw error;
       this.end('protocol', error.message);
       return;
     }

@@ -7,13 +7,21 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
-import type { TLSSocket } from 'node:tls';
-import { Client, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
+import type { Socket } from 'node:net';
+import { connect, type TLSSocket } from 'node:tls';
+import { CallCredentials, ChannelCredentials, Client, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
 import { messageOf } from '@quorumsign/base';
-import { CHANNEL_OPTIONS, EXCHANGE_PATH, passThrough } from './grpc-service.js';
-import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
-import { PinnedCredentials } from './pinned-credentials.js';
-import type { PeerTlsIdentity } from './tls-settings.js';
+import { bufferedSocket } from '../grpc-guard/buffered-socket.js';
+import { passThrough } from '../grpc-guard/bytes-method.js';
+import {
+  ALPN_PROTOCOLS,
+  CHANNEL_OPTIONS,
+  EXCHANGE_PATH,
+  type PeerTlsIdentity,
+  secureContextOptions,
+  UNSENT_BYTES_MAX,
+} from './grpc-service.js';
+import type { PacketStream, PacketStreamEvents } from './transport.js';
 
 export interface DialOptions {
   /** `ip:port`; an IPv6 address in brackets. Never a name, see `tcp-probe.ts`. */
@@ -114,4 +122,85 @@ class DialledStream implements PacketStream {
 function causeIn(details: string): string {
   if (details.startsWith('NAME_UNKNOWN:')) return `${details}. ${NOT_KNOWN_THERE}`;
   return /^No connection established\. Last error: (?:Error: )?(.*?)\. Resolution note:/s.exec(details)?.[1] ?? details;
+}
+
+// The channel credentials of the dialling end. gRPC asks them to secure a connected socket. They
+// use our TLS settings and our check of the peer's certificate.
+//
+// We do not use gRPC's own credentials, for three reasons. This code allows only TLS 1.3. It
+// reports the real reason of a refusal instead of "connection dropped". And it has the socket, so
+// it can close it at once.
+
+interface PinnedCredentialsOptions {
+  readonly identity: PeerTlsIdentity;
+  /** Throws if the certificate is not the expected one. */
+  checkPeer(certificate: X509Certificate): void;
+  /** A socket exists. From now on the caller must close it. */
+  opened(socket: TLSSocket): void;
+  /** The socket could not be secured. gRPC also reports this failure, in other words. */
+  failed(error: unknown): void;
+}
+
+type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>;
+type Connected = Awaited<ReturnType<Connector['connect']>>;
+
+class PinnedCredentials extends ChannelCredentials {
+  readonly #options: PinnedCredentialsOptions;
+
+  constructor(options: PinnedCredentialsOptions) {
+    super();
+    this.#options = options;
+  }
+
+  override _isSecure(): boolean {
+    return true;
+  }
+
+  override _equals(other: ChannelCredentials): boolean {
+    return other === this;
+  }
+
+  override _createSecureConnector(_target: unknown, _options: unknown, callCredentials?: CallCredentials): Connector {
+    return {
+      connect: (socket) => this.#secure(socket),
+      waitForReady: () => Promise.resolve(),
+      getCallCredentials: () => callCredentials ?? CallCredentials.createEmpty(),
+      destroy: () => {},
+    };
+  }
+
+  #secure(socket: Socket): Promise<Connected> {
+    const { identity, checkPeer, opened, failed } = this.#options;
+    return new Promise((resolve, reject) => {
+      const tls = connect({
+        ...secureContextOptions(identity),
+        socket,
+        ALPNProtocols: ALPN_PROTOCOLS,
+        // Host names mean nothing here. `checkPeer` below checks the cosigner's name.
+        checkServerIdentity: () => undefined,
+      });
+      let isSecured = false;
+      const fail = (error: unknown): void => {
+        if (!isSecured) failed(error);
+        reject(error);
+        tls.destroy();
+      };
+      opened(tls);
+      tls.on('error', fail);
+      tls.once('close', () => fail(new Error('the peer closed the connection')));
+      tls.once('secureConnect', () => {
+        try {
+          const certificate = tls.getPeerX509Certificate();
+          if (!tls.authorized || certificate === undefined) throw new Error('the peer showed no certificate');
+          if (tls.alpnProtocol !== 'h2') throw new Error('the peer does not speak HTTP/2');
+          checkPeer(certificate);
+          isSecured = true;
+          // gRPC only passes it on to HTTP/2, which takes any stream.
+          resolve({ socket: bufferedSocket(tls, UNSENT_BYTES_MAX) as Socket, secure: true });
+        } catch (error) {
+          fail(error);
+        }
+      });
+    });
+  }
 }

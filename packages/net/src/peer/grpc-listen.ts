@@ -8,18 +8,26 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
-import { type AddressInfo, isIPv6 } from 'node:net';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
 import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { Server, type ServerDuplexStream, status } from '@grpc/grpc-js';
-import { type Clock, type Logger, messageOf, Throttle, ThrottledLog } from '@quorumsign/base';
+import { type Clock, type Logger, messageOf, Problem, Throttle, ThrottledLog } from '@quorumsign/base';
+import { formatAddress } from '../dial/dial-failure.js';
 import { guardStreams } from '../grpc-guard/guarded-streams.js';
 import { createSocketInjector } from '../grpc-guard/socket-injector.js';
 import { ConnectionPlaces, peerKey } from '../port-guard/connection-places.js';
 import { HANDSHAKE_TIMEOUT_MS, LINGER_MS } from './connection.js';
-import { PeerError } from './errors.js';
-import { PEER_SERVICE, SERVER_OPTIONS, UNSENT_BYTES_MAX, widenWindow } from './grpc-service.js';
-import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
-import { ALPN_PROTOCOLS, type PeerTlsIdentity, secureContextOptions } from './tls-settings.js';
+import {
+  ALPN_PROTOCOLS,
+  PEER_SERVICE,
+  type PeerTlsIdentity,
+  SERVER_OPTIONS,
+  secureContextOptions,
+  UNSENT_BYTES_MAX,
+  widenWindow,
+} from './grpc-service.js';
+import type { PacketStream, PacketStreamEvents } from './transport.js';
 
 /**
  * Sockets open at once, including those in the TLS handshake. Each peer needs one, and a second one
@@ -110,29 +118,22 @@ export class PeerListener {
     });
   }
 
-  /** @throws PeerError `LISTEN` */
+  /** @throws Problem `LISTEN` */
   async start(): Promise<void> {
     const { host, port } = this.#options;
-    await new Promise<void>((resolve, reject) => {
-      const fail = (cause: NodeJS.ErrnoException): void => {
-        const address = `${host}:${port}`;
-        reject(new PeerError({ code: 'LISTEN', address, reason: cause.code ?? cause.message }, { cause }));
-      };
-      this.#tls.once('error', fail);
-      // Without a host it takes `::`, or 0.0.0.0 on a system without IPv6.
-      this.#tls.listen({ host: host === '::' ? undefined : host, port }, () => {
-        this.#tls.off('error', fail);
-        this.#tls.on('error', (error) => this.#logger.error({ reason: error.message }, 'peer listener failed'));
-        resolve();
-      });
+    // Without a host it takes `::`, or 0.0.0.0 on a system without IPv6.
+    this.#tls.listen({ host: host === '::' ? undefined : host, port });
+    await once(this.#tls, 'listening').catch((cause: NodeJS.ErrnoException) => {
+      throw new Problem('LISTEN', `cannot listen on ${host}:${port} (${cause.code ?? cause.message})`, { cause });
     });
+    this.#tls.on('error', (error) => this.#logger.error({ reason: error.message }, 'peer listener failed'));
   }
 
   /** The `host:port` that is really bound; undefined while not listening. */
   address(): string | undefined {
     const bound: AddressInfo | string | null = this.#tls.address();
     if (bound === null || typeof bound === 'string') return undefined;
-    return isIPv6(bound.address) ? `[${bound.address}]:${bound.port}` : `${bound.address}:${bound.port}`;
+    return formatAddress(bound.address, bound.port);
   }
 
   /** Sets the certificates for new connections. Open connections keep theirs. */

@@ -4,28 +4,18 @@
  * copy and without checks.
  */
 
+import { constants } from 'node:crypto';
 import type { Http2Session } from 'node:http2';
+import type { SecureContextOptions } from 'node:tls';
 import type { ChannelOptions, ServiceDefinition } from '@grpc/grpc-js';
+import { bytesMethod } from '../grpc-guard/bytes-method.js';
 import { PACKET_OVERHEAD_BYTES } from './packet.js';
 import { FRAME_BYTES_MAX } from './transport.js';
 
 export const EXCHANGE_PATH = '/quorumsign.peer.v1.Peer/Exchange';
 
-/** Bytes in, bytes out. */
-export function passThrough(bytes: Buffer): Buffer {
-  return bytes;
-}
-
 export const PEER_SERVICE: ServiceDefinition = {
-  Exchange: {
-    path: EXCHANGE_PATH,
-    requestStream: true,
-    responseStream: true,
-    requestSerialize: passThrough,
-    requestDeserialize: passThrough,
-    responseSerialize: passThrough,
-    responseDeserialize: passThrough,
-  },
+  Exchange: bytesMethod(EXCHANGE_PATH, { requestStream: true, responseStream: true }),
 };
 
 /**
@@ -76,3 +66,32 @@ export function widenWindow(session: Http2Session | undefined): void {
   session.settings({ initialWindowSize: FLOW_CONTROL_WINDOW_BYTES });
   session.setLocalWindowSize(FLOW_CONTROL_WINDOW_BYTES);
 }
+
+// The TLS settings of both ends. Only TLS 1.3 is allowed. Both ends must show a certificate, and
+// only the cluster's authority is accepted.
+//
+// We set this on our own sockets and then give the sockets to gRPC, because gRPC's own options
+// still accept TLS 1.2. So nothing depends on the process-wide minimum.
+
+/** PEM of the cluster's authority, of this cosigner's certificate, and of its key (secret). */
+export interface PeerTlsIdentity {
+  readonly caPem: string;
+  readonly certificatePem: string;
+  readonly keyPem: string;
+}
+
+export function secureContextOptions(identity: PeerTlsIdentity): SecureContextOptions {
+  return {
+    ca: identity.caPem,
+    cert: identity.certificatePem,
+    key: identity.keyPem,
+    minVersion: 'TLSv1.3',
+    maxVersion: 'TLSv1.3',
+    // No session resumption. Every connection shows its certificate again, so a changed member list
+    // or authority applies to the next connection.
+    secureOptions: constants.SSL_OP_NO_TICKET,
+  };
+}
+
+/** HTTP/2 is the only protocol that is spoken. */
+export const ALPN_PROTOCOLS = ['h2'];

@@ -8,19 +8,31 @@
  */
 
 import { X509Certificate } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { type AddressBook, createAddressBook } from '../dial/address-book.js';
 import { checkPeerCertificate } from '../pki/peer-certificate.js';
 import { HANDSHAKE_TIMEOUT_MS } from './connection.js';
-import type { PeerDependencies } from './dependencies.js';
-import { PeerError } from './errors.js';
 import { dialPeer } from './grpc-dial.js';
 import { PeerListener } from './grpc-listen.js';
+import type { PeerTlsIdentity } from './grpc-service.js';
 import { Links } from './links.js';
-import { checkGrpcOptions, checkPeers, type GrpcTransportOptions } from './options.js';
-import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
+import { checkAddress, checkPeers, type MemberOptions } from './options.js';
 import { splitAddress, tcpProbe } from './tcp-probe.js';
-import type { PeerTlsIdentity } from './tls-settings.js';
-import type { PeerAddress, PeerEvents, PeerStatus, PeerTransport } from './transport.js';
+import type {
+  PacketStream,
+  PacketStreamEvents,
+  PeerAddress,
+  PeerDependencies,
+  PeerEvents,
+  PeerStatus,
+  PeerTransport,
+} from './transport.js';
+
+export interface GrpcTransportOptions extends MemberOptions {
+  /** `host:port` to listen on. Port 0 means any free port. */
+  readonly listen: string;
+  readonly tls: PeerTlsIdentity;
+}
 
 export interface GrpcPeerDependencies extends PeerDependencies {
   /** The current date, to check certificates. The timers' clock does not need to know the date. */
@@ -42,10 +54,11 @@ export interface GrpcPeerTransport extends PeerTransport {
 /**
  * Makes a transport. Nothing happens before `start`.
  *
- * @throws PeerError `OPTIONS`
+ * @throws Problem `OPTIONS`
  */
 export function createGrpcTransport(options: GrpcTransportOptions, deps: GrpcPeerDependencies): GrpcPeerTransport {
-  checkGrpcOptions(options);
+  checkPeers(options.name, options.peers);
+  checkAddress('listen', options.listen, 0);
   return new GrpcTransport(options, deps);
 }
 
@@ -69,7 +82,7 @@ class GrpcTransport implements GrpcPeerTransport {
   }
 
   async start(events: PeerEvents): Promise<void> {
-    if (this.#state !== 'new') throw new PeerError({ code: 'LIFECYCLE', reason: 'start: a transport is started once' });
+    if (this.#state !== 'new') throw new Problem('LIFECYCLE', 'start: a transport is started once');
     this.#state = 'running';
     this.#listener = this.#makeListener();
     await this.#listener.start();

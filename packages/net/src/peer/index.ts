@@ -1,12 +1,10 @@
-export type { PeerDependencies } from './dependencies.js';
-export { PeerError } from './errors.js';
+export type { PeerTlsIdentity } from './grpc-service.js';
 export { createGrpcTransport, type GrpcPeerTransport } from './grpc-transport.js';
 export { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from './hello.js';
 export { Links } from './links.js';
-export { checkMemberOptions, checkPeers, type MemberOptions, SILENCE_MS_MAX } from './options.js';
-export type { PacketStream, PacketStreamEvents } from './packet-stream.js';
+export { checkPeers, type MemberOptions, SILENCE_MS_MAX } from './options.js';
 export type { Seats } from './seats.js';
-export type { PeerTlsIdentity } from './tls-settings.js';
+export type { PacketStream, PacketStreamEvents, PeerDependencies } from './transport.js';
 export {
   ANSWER_BYTES_MAX,
   FRAME_BYTES_MAX,

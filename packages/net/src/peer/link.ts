@@ -9,17 +9,23 @@
  * beside a connection.
  */
 
+import { Problem } from '@quorumsign/base';
 import { Admission, CROSSED, displaced } from './admission.js';
 import { Backoff } from './backoff.js';
 import { Connection, type ConnectionEvents } from './connection.js';
-import type { PeerDependencies } from './dependencies.js';
-import { PeerError } from './errors.js';
 import type { LocalIdentity } from './hello.js';
 import type { Goodbye } from './packet.js';
-import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
 import { outranked, type Standing, SUPERSEDED, superseded } from './seats.js';
 import { hasName, type ProbeTcp } from './tcp-probe.js';
-import type { PeerAddress, PeerConnection, PeerEvents, PeerStatus } from './transport.js';
+import type {
+  PacketStream,
+  PacketStreamEvents,
+  PeerAddress,
+  PeerConnection,
+  PeerDependencies,
+  PeerEvents,
+  PeerStatus,
+} from './transport.js';
 
 /** While DNS is slow, a few reasons take turns. The log remembers this many. */
 const REASONS_LOGGED_MAX = 4;
@@ -120,7 +126,8 @@ export class Link {
   /** See `PeerTransport.ask`. */
   ask(question: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
-      const fail = (reason: string) => reject(new PeerError({ code: 'UNANSWERED', peer: this.#peer.name, reason }));
+      const fail = (reason: string) =>
+        reject(new Problem('UNANSWERED', `${this.#peer.name} gave no answer: ${reason}`));
       if (this.#current === undefined) return fail('it is not connected');
       const giveUp = this.#current.ask(question, (answer) => {
         cancel();

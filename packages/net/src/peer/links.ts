@@ -3,17 +3,12 @@
  * class.
  */
 
-import type { PeerDependencies } from './dependencies.js';
-import { PeerError } from './errors.js';
+import { Problem } from '@quorumsign/base';
 import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from './hello.js';
 import { Link, type LinkOptions } from './link.js';
 import { SILENCE_MS_DEFAULT } from './liveness.js';
 import type { MemberOptions } from './options.js';
-import type { PeerAddress, PeerEvents, PeerStatus } from './transport.js';
-
-export interface LinksOptions extends MemberOptions {
-  readonly silenceMs?: number;
-}
+import type { PeerAddress, PeerDependencies, PeerEvents, PeerStatus } from './transport.js';
 
 /** How a transport reaches its peers, see {@link LinkOptions}. */
 export interface Wire {
@@ -22,7 +17,7 @@ export interface Wire {
 }
 
 export class Links {
-  readonly #options: LinksOptions;
+  readonly #options: MemberOptions;
   readonly #deps: PeerDependencies;
   readonly #wire: Wire;
   readonly #links = new Map<string, Link>();
@@ -32,7 +27,7 @@ export class Links {
   #events: PeerEvents | undefined;
   #stopped = false;
 
-  constructor(options: LinksOptions, deps: PeerDependencies, wire: Wire) {
+  constructor(options: MemberOptions, deps: PeerDependencies, wire: Wire) {
     this.#options = options;
     this.#deps = deps;
     this.#wire = wire;
@@ -68,7 +63,7 @@ export class Links {
   /** See `PeerTransport.ask`. */
   async ask(peer: string, question: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const link = this.#links.get(peer);
-    if (link === undefined) throw new PeerError({ code: 'UNANSWERED', peer, reason: 'it is no peer' });
+    if (link === undefined) throw new Problem('UNANSWERED', `${peer} gave no answer: it is no peer`);
     return await link.ask(question, timeoutMs);
   }
 

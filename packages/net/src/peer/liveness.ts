@@ -7,7 +7,7 @@
 import type { Clock } from '@quorumsign/base';
 
 /** Time between two pings. If two thirds of `silenceMs` is less, that is used instead. */
-export const PING_INTERVAL_MS = 1000;
+const PING_INTERVAL_MS = 1000;
 export const SILENCE_MS_DEFAULT = 1500;
 /** Weight of a new round trip in the smoothed one: 1/8, as in TCP (RFC 6298, section 2). */
 const RTT_WEIGHT = 1 / 8;

@@ -7,7 +7,7 @@
  */
 
 import { BinaryReader } from '@bufbuild/protobuf/wire';
-import { PeerError } from './errors.js';
+import { Problem } from '@quorumsign/base';
 import { Answer, Goodbye, Hello, Ping, Question } from './gen/peer/peer.js';
 import { ANSWER_BYTES_MAX, FRAME_BYTES_MAX } from './transport.js';
 
@@ -46,11 +46,11 @@ const SEQUENCE_BYTES = 9;
 /**
  * Encodes a frame. The frame is copied, so the caller may use its buffer again.
  *
- * @throws PeerError `FRAME_TOO_LARGE`
+ * @throws Problem `FRAME_TOO_LARGE`
  */
 export function encodeFrame(frame: Uint8Array): Buffer {
   if (frame.length > FRAME_BYTES_MAX) {
-    throw new PeerError({ code: 'FRAME_TOO_LARGE', frameBytes: frame.length, frameBytesMax: FRAME_BYTES_MAX });
+    throw new Problem('FRAME_TOO_LARGE', `expected a frame of at most ${FRAME_BYTES_MAX} bytes, found ${frame.length}`);
   }
   return encode(TAG.frame, frame);
 }
@@ -87,7 +87,7 @@ export function encodePong(sequence: bigint): Buffer {
 /**
  * Decodes one packet.
  *
- * @throws PeerError `PACKET_MALFORMED`
+ * @throws Problem `PACKET_MALFORMED`
  */
 export function decodePacket(bytes: Uint8Array): Packet {
   const content = contentOf(bytes);
@@ -193,6 +193,6 @@ function decodeControl<Message>(decoder: Decoder<Message>, content: Uint8Array, 
   return message;
 }
 
-function malformed(reason: string, cause?: unknown): PeerError {
-  return new PeerError({ code: 'PACKET_MALFORMED', reason }, { cause });
+function malformed(reason: string, cause?: unknown): Problem {
+  return new Problem('PACKET_MALFORMED', `expected one packet, found ${reason}`, { cause });
 }

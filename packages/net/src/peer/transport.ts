@@ -11,6 +11,7 @@
  * and the frame is dropped.
  */
 
+import type { Clock, Logger } from '@quorumsign/base';
 import type { Seats } from './seats.js';
 
 /**
@@ -80,7 +81,7 @@ export interface PeerTransport {
    * Asks a peer something that is not part of signing.
    *
    * @param question - at most 2 KiB, so that it fits into a control message
-   * @throws PeerError `UNANSWERED`
+   * @throws Problem `UNANSWERED`
    */
   ask(peer: string, question: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
   /**
@@ -94,7 +95,7 @@ export interface PeerTransport {
    *   address is dialled at once.
    * - Other peers notice nothing.
    *
-   * @throws PeerError `OPTIONS` if the list is invalid; then nothing has changed
+   * @throws Problem `OPTIONS` if the list is invalid; then nothing has changed
    */
   setPeers(peers: readonly PeerAddress[]): void;
   /** Closes everything, also what is left of removed peers. No timer or socket is left. */
@@ -117,4 +118,42 @@ export interface PeerStatus {
    * in-memory implementation.
    */
   readonly certificateNotAfter: Date | undefined;
+}
+
+/** Unpredictable bytes, like those of `crypto.randomBytes`. */
+export type RandomBytes = (length: number) => Uint8Array;
+
+/** Time, randomness and a logger. They are chosen once, in the composition root. */
+export interface PeerDependencies {
+  readonly clock: Clock;
+  readonly random: RandomBytes;
+  readonly logger: Logger;
+}
+
+/**
+ * One ordered, authenticated stream of packets with one peer, no matter which end dialled. The
+ * handshake and the connection are built on it. `grpc-dial.ts` and `grpc-listen.ts` implement it.
+ */
+export interface PacketStream {
+  /** Whether frames share packets, see `bundler.ts`. */
+  readonly wantsBundles?: boolean;
+  /**
+   * All bytes received from the peer so far, including unfinished packets and the overhead of TLS.
+   */
+  bytesRead(): number;
+  /**
+   * Queues a packet. Calls `written` when the packet has been given to the socket. If the stream
+   * closes before that, `written` is never called.
+   */
+  write(packet: Buffer, written: () => void): void;
+  /** Nothing more will be written. The data that is queued is still sent. */
+  end(): void;
+  /** Closes the socket now. */
+  destroy(): void;
+}
+
+export interface PacketStreamEvents {
+  packet(bytes: Uint8Array): void;
+  /** Called once, as the last event. `reason` is in words. */
+  closed(reason: string): void;
 }

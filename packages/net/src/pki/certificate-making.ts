@@ -8,9 +8,9 @@
 
 import { KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import type { JsonGeneralNames, JsonName } from '@peculiar/x509';
-import { checkPrivateKey } from './certificate-key.js';
-import { PkiError } from './errors.js';
+import { checkPrivateKey } from './one-certificate.js';
 import { encodePrivateKey, parseCertificatePem, parsePrivateKeyPem } from './pem.js';
+import { badArgument, expired, notOfClusterCa } from './problems.js';
 
 /** A certificate and its private key; `keyPem` is secret (PKCS #8, unencrypted). */
 export interface CertificateWithKey {
@@ -27,17 +27,25 @@ export interface LoadedAuthority {
   readonly publicKey: webcrypto.CryptoKey;
 }
 
-interface Leaf {
+export interface AuthorityLifetime {
+  readonly now: Date;
+  /** Default 10, from 1 to 30. After this time everybody needs new files. */
+  readonly years?: number;
+}
+
+export interface LeafLifetime {
+  readonly now: Date;
+  /** Default 730, from 1 to 3650. The certificate never outlives its authority. */
+  readonly days?: number | undefined;
+}
+
+interface Leaf extends LeafLifetime {
   readonly subject: string | JsonName;
   /** The extended key usages. */
   readonly usages: string[];
   readonly altNames: JsonGeneralNames;
-  readonly now: Date;
-  readonly days: number;
 }
 
-export const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
-export const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 const ECDSA_SHA256 = { name: 'ECDSA', hash: 'SHA-256' };
 const ECDSA_P256 = { name: 'ECDSA', namedCurve: 'P-256' };
 /**
@@ -54,7 +62,11 @@ export async function loadX509() {
 }
 
 /** Makes a self-signed authority, with a new key. It may sign only leaf certificates. */
-export async function makeAuthority(name: string | JsonName, now: Date, years: number): Promise<CertificateWithKey> {
+export async function makeAuthority(
+  name: string | JsonName,
+  { now, years = 10 }: AuthorityLifetime,
+): Promise<CertificateWithKey> {
+  assertRange('years', years, 30);
   const x509 = await loadX509();
   const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned(
@@ -77,7 +89,8 @@ export async function makeAuthority(name: string | JsonName, now: Date, years: n
 
 /** Issues a certificate that is no authority, with a new key. */
 export async function makeLeaf(signing: LoadedAuthority, leaf: Leaf): Promise<CertificateWithKey> {
-  const { subject, usages, altNames, now, days } = leaf;
+  const { subject, usages, altNames, now, days = 730 } = leaf;
+  assertRange('days', days, 3650);
   const x509 = await loadX509();
   const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.create(
@@ -107,15 +120,15 @@ async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
   return await webcrypto.subtle.generateKey(ECDSA_P256, true, ['sign', 'verify']);
 }
 
-/** @throws PkiError `CERTIFICATE_MALFORMED`, `KEY_MALFORMED`, `KEY_MISMATCH`, `CHAIN`, `EXPIRED` */
+/** @throws Problem `CERTIFICATE_MALFORMED`, `KEY_MALFORMED`, `KEY_MISMATCH`, `CHAIN`, `EXPIRED` */
 export async function loadAuthority(authority: CertificateWithKey, now: Date): Promise<LoadedAuthority> {
   const what = "the CA's certificate";
   const certificate = parseCertificatePem(what, authority.certificatePem);
   const key = parsePrivateKeyPem("the CA's key", authority.keyPem);
   checkPrivateKey("the CA's key", certificate, key);
-  if (!certificate.ca) throw new PkiError({ code: 'CHAIN', what, reason: 'a certificate without CA:TRUE' });
+  if (!certificate.ca) throw notOfClusterCa(what, 'a certificate without CA:TRUE');
   const notAfter = new Date(certificate.validTo);
-  if (notAfter <= now) throw new PkiError({ code: 'EXPIRED', what, notAfter, now, authority: true });
+  if (notAfter <= now) throw expired({ what, authority: true }, notAfter, now);
   const pkcs8 = key.export({ format: 'der', type: 'pkcs8' });
   const spki = certificate.publicKey.export({ format: 'der', type: 'spki' });
   try {
@@ -164,10 +177,10 @@ function randomSerial(): string {
   return serial.toString('hex');
 }
 
-/** @throws PkiError `ARGUMENT` unless `value` is a whole number from 1 to `max` */
-export function assertRange(what: string, value: number, max: number): void {
+/** @throws Problem `ARGUMENT` unless `value` is a whole number from 1 to `max` */
+function assertRange(what: string, value: number, max: number): void {
   if (Number.isInteger(value) && value >= 1 && value <= max) return;
-  throw new PkiError({ code: 'ARGUMENT', what, expected: `a whole number from 1 to ${max}`, found: String(value) });
+  throw badArgument(what, `a whole number from 1 to ${max}`, value);
 }
 
 /** X.509 has no fractions of a second. */

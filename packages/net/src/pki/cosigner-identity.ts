@@ -4,7 +4,7 @@
  * one spelling, and any other is refused.
  */
 
-import { PkiError } from './errors.js';
+import { badArgument } from './problems.js';
 
 /** A cosigner of a cluster. */
 export interface CosignerIdentity {
@@ -21,7 +21,7 @@ export const NAME_BYTES_MAX = 128;
 /**
  * Encodes an identity as its URI.
  *
- * @throws PkiError `ARGUMENT` if a name is empty, too long, or has unpaired surrogates
+ * @throws Problem `ARGUMENT` if a name is empty, too long, or has unpaired surrogates
  */
 export function encodeIdentityUri({ cluster, cosigner }: CosignerIdentity): string {
   return `quorumsign://${encodeName('cluster name', cluster)}/${encodeName('cosigner name', cosigner)}`;
@@ -45,12 +45,8 @@ export function parseIdentityUri(uri: string): CosignerIdentity | undefined {
 export function encodeName(what: string, name: string): string {
   const bytes = new TextEncoder().encode(name);
   if (bytes.length === 0 || bytes.length > NAME_BYTES_MAX || !isWellFormed(name)) {
-    throw new PkiError({
-      code: 'ARGUMENT',
-      what,
-      expected: `1 to ${NAME_BYTES_MAX} bytes of text`,
-      found: isWellFormed(name) ? `${bytes.length} bytes` : 'broken Unicode',
-    });
+    const found = isWellFormed(name) ? `${bytes.length} bytes` : 'broken Unicode';
+    throw badArgument(what, `1 to ${NAME_BYTES_MAX} bytes of text`, found);
   }
   return Array.from(bytes, (byte) => {
     const character = String.fromCharCode(byte);

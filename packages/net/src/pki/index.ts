@@ -1,25 +1,38 @@
-export { createClusterAuthority, issueCosignerCertificate } from './certificate-authority.js';
 export {
+  createClusterAuthority,
+  createNodeAuthority,
+  issueCosignerCertificate,
+  issueNodeCertificate,
+} from './certificate-authority.js';
+export type { CertificateWithKey } from './certificate-making.js';
+export { type CosignerIdentity, NAME_BYTES_MAX } from './cosigner-identity.js';
+export {
+  type CertificateDescription,
   type CertificateDetails,
   type CertificateReader,
+  describeParsedCertificate,
   isStrongSignature,
   loadCertificateReader,
   unknownCritical,
-} from './certificate-details.js';
-export { keyFits } from './certificate-key.js';
-export type { CertificateWithKey } from './certificate-making.js';
-export { type CosignerIdentity, NAME_BYTES_MAX } from './cosigner-identity.js';
-export { type CertificateDescription, describeParsedCertificate } from './describe-certificate.js';
-export { PkiError } from './errors.js';
+} from './describe-certificate.js';
 export { type FileKind, isFileOpenToOthers } from './file-access.js';
-export { createNodeAuthority, issueNodeCertificate } from './node-authority.js';
-export { checkNodeCertificate, parseFingerprint } from './node-certificate.js';
-export type { NodeCertificateRole } from './node-errors.js';
-export { holdsPrivateKey, isNodeKeyEncrypted, keyKindOf, readNodeKey } from './node-key.js';
-export { NODE_PEM_BYTES_MAX, readNodeCertificates } from './node-pem.js';
-export { earliestEnd, isIssuedBy, isSelfSigned } from './one-certificate.js';
+export {
+  type AllowedNodes,
+  checkNodeCertificate,
+  checkServerCertificate,
+  parseFingerprint,
+} from './node-certificate.js';
+export {
+  holdsPrivateKey,
+  isNodeKeyEncrypted,
+  keyKindOf,
+  NODE_PEM_BYTES_MAX,
+  readNodeCertificates,
+  readNodeKey,
+} from './node-pem.js';
+export type { NodeCertificateRole } from './one-certificate.js';
+export { earliestEnd, isIssuedBy, isSelfSigned, keyFits } from './one-certificate.js';
 export { askOpenSsl, guessVerdict, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from './openssl-verdict.js';
-export { checkServerCertificate } from './server-certificate.js';
 export { checkNodeServerFiles, type NodeServerFiles, warnOfNodeExpiry } from './server-files.js';
 export { parseSubjectAltName } from './subject-alt-name.js';
 export {

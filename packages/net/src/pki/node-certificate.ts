@@ -1,11 +1,19 @@
 /**
- * Checks a node's certificate, for a signer that asks for one (mutual TLS). OpenSSL must have accepted
- * it, and it must have a name and be an allowed one.
+ * Checks the certificates of both ends of a connection between a node and this signer. OpenSSL must
+ * have accepted each. A node's must also have an allowed name, and the signer's the name that is dialled.
  */
 
-import { PkiError } from './errors.js';
+import type { X509Certificate } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { assertAccepted, type Judged, type OpenSslVerdict } from './openssl-verdict.js';
-import { commonNameOf, formatSubjectAltName, parseSubjectAltName, readSubjectAltNames } from './subject-alt-name.js';
+import { badArgument, noAltName, quoted } from './problems.js';
+import {
+  canonicalIp,
+  commonNameOf,
+  formatSubjectAltName,
+  parseSubjectAltName,
+  readSubjectAltNames,
+} from './subject-alt-name.js';
 
 /**
  * The nodes that are served, out of all that have a certificate of the authority. It is enough to
@@ -31,7 +39,7 @@ export interface NodeIdentity {
 /**
  * @param allowedNodes - undefined: every node with a certificate of the authority is allowed. Two
  *   empty lists allow no node
- * @throws PkiError any code of {@link assertAccepted}, and `NODE_SAN_MISSING`, `NODE_NOT_ALLOWED`;
+ * @throws Problem `certificate` any code of {@link assertAccepted}, and `NODE_SAN_MISSING`, `NODE_NOT_ALLOWED`;
  *   `ARGUMENT` if an allow-list cannot be read
  */
 export function checkNodeCertificate(
@@ -47,11 +55,15 @@ export function checkNodeCertificate(
   // A fingerprint belongs to exactly one certificate. So the certificate then needs no name.
   if (allowed?.fingerprints.has(normalizeFingerprint(fingerprint)) !== true) {
     if (subjectAltNames.length === 0) {
-      throw new PkiError({ code: 'NODE_SAN_MISSING', what, commonName: commonNameOf(certificate) });
+      throw noAltName(what, commonNameOf(certificate));
     }
     if (allowed !== undefined && !subjectAltNames.some((name) => allowed.subjectAltNames.has(name))) {
       const expected = [...allowed.subjectAltNames, ...allowed.fingerprints];
-      throw new PkiError({ code: 'NODE_NOT_ALLOWED', what, found: subjectAltNames, fingerprint, expected });
+      throw new Problem(
+        'NODE_NOT_ALLOWED',
+        `it is not on the allow-list (${expected.join(', ')}): it has ${quoted(subjectAltNames)} with fingerprint ${fingerprint}`,
+        { place: what },
+      );
     }
   }
   return { subjectAltNames, fingerprint };
@@ -71,7 +83,7 @@ function readAllowed({ subjectAltNames = [], fingerprints = [] }: AllowedNodes) 
         const fingerprint = parseFingerprint(text);
         if (fingerprint !== undefined) return fingerprint;
         const expected = 'SHA-256 in 64 hexadecimal digits, as certs show prints it';
-        throw new PkiError({ code: 'ARGUMENT', what: 'fingerprint', expected, found: JSON.stringify(text) });
+        throw badArgument('fingerprint', expected, JSON.stringify(text));
       }),
     ),
   };
@@ -79,4 +91,30 @@ function readAllowed({ subjectAltNames = [], fingerprints = [] }: AllowedNodes) 
 
 function normalizeFingerprint(text: string): string {
   return text.replaceAll(':', '').toLowerCase();
+}
+
+/**
+ * Predicts whether a node of Tendermint 0.35 that dials over gRPC accepts this signer's certificate.
+ * It uses Go's crypto/x509 and its `root-ca-file`, for which OpenSSL stands in here. The host in its
+ * `laddr` must be one of the subject alternative names. The common name is never used.
+ *
+ * @param host - what the node dials, without the port: a name, or an address with or without brackets
+ * @throws Problem `certificate` any code of {@link assertAccepted}, and `NODE_SAN_MISSING`, `NODE_HOST`
+ */
+export function checkServerCertificate(verdict: OpenSslVerdict, host: string, judged: Judged): void {
+  const { what } = judged;
+  const certificate = assertAccepted(verdict, 'signer', judged);
+  const found = readSubjectAltNames(certificate).map(formatSubjectAltName);
+  if (found.length === 0) throw noAltName(what, commonNameOf(certificate));
+  if (!namesHost(certificate, host))
+    throw new Problem('NODE_HOST', `the node dials ${host}, but the certificate is for ${quoted(found)}`, {
+      place: what,
+    });
+}
+
+/** As in Go, `*` stands only for a whole label, and a dot at the end of the host does not count. */
+function namesHost(certificate: X509Certificate, host: string): boolean {
+  const ip = canonicalIp(host.replace(/^\[(.*)\]$/, '$1'));
+  if (ip !== undefined) return certificate.checkIP(ip) !== undefined;
+  return certificate.checkHost(host.replace(/\.$/, ''), { subject: 'never', partialWildcards: false }) !== undefined;
 }

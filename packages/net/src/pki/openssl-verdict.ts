@@ -9,8 +9,7 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { Duplex } from 'node:stream';
 import { connect, createServer, DEFAULT_CIPHERS, type TLSSocket } from 'node:tls';
-import { PkiError } from './errors.js';
-import type { NodeCertificateRole } from './node-errors.js';
+import { Problem } from '@quorumsign/base';
 import { readNodeCertificates } from './node-pem.js';
 import {
   assertCertificateUsable,
@@ -18,9 +17,12 @@ import {
   earliestEnd,
   isIssuedBy,
   isSelfSigned,
+  type NodeCertificateRole,
   oneLine,
+  wrongUsage,
 } from './one-certificate.js';
 import { encodePrivateKey } from './pem.js';
+import { noChain } from './problems.js';
 
 /**
  * The `ciphers` option of a side that verifies. At this level OpenSSL refuses RSA below 2048 bits and
@@ -73,7 +75,7 @@ const WEAK = /^UNSPECIFIED$|^PATH_LENGTH_EXCEEDED$|_TOO_(WEAK|SMALL)$/;
  * The `ca` option of a server that asks nodes for certificates. It is never empty, because Node.js
  * would then trust public CAs.
  *
- * @throws PkiError `NODE_CERTIFICATE_MALFORMED`
+ * @throws Problem `NODE_CERTIFICATE_MALFORMED`
  */
 export function trustedForNodes(what: string, clientCaPem: string): string[] {
   return readNodeCertificates(what, clientCaPem).map(String);
@@ -152,7 +154,7 @@ export function guessVerdict(
  * Turns a refusal into words. An accepted certificate must also have a kind of key that nodes can use.
  *
  * @returns the certificate
- * @throws PkiError `NODE_CHAIN`, `NODE_EXPIRED`, `NODE_NOT_YET_VALID`, `NODE_USAGE`, `NODE_WEAK`, `NODE_OPENSSL`
+ * @throws Problem `NODE_CHAIN`, `NODE_EXPIRED`, `NODE_NOT_YET_VALID`, `NODE_USAGE`, `NODE_WEAK`, `NODE_OPENSSL`
  */
 export function assertAccepted(verdict: OpenSslVerdict, role: NodeCertificateRole, judged: Judged): X509Certificate {
   const { chain, refusal } = verdict;
@@ -164,21 +166,22 @@ export function assertAccepted(verdict: OpenSslVerdict, role: NodeCertificateRol
     return certificate;
   }
   const reason = CHAIN_REASONS[refusal];
-  if (reason !== undefined)
-    throw new PkiError({ code: 'NODE_CHAIN', what, caWhat, issuer: oneLine(chain.at(-1)?.issuer), reason });
+  if (reason !== undefined) throw noChain({ what, caWhat }, reason, oneLine(chain.at(-1)?.issuer));
   if (refusal === 'INVALID_PURPOSE') {
     const expected = role === 'node' ? 'signatures for clients (clientAuth)' : 'signatures for servers (serverAuth)';
     const found = 'a usage that forbids them, or an issuer that may not grant them';
-    throw new PkiError({ code: 'NODE_USAGE', what, expected, found, role });
+    throw wrongUsage(what, role, expected, found);
   }
   if (WEAK.test(refusal)) {
     const expected = 'RSA of 2048 bits or more, SHA-256 or stronger, known critical extensions, and what its CAs allow';
-    throw new PkiError({ code: 'NODE_WEAK', what, expected, found: 'something else (certs show has the details)' });
+    throw new Problem('NODE_WEAK', `expected ${expected}, found something else (certs show has the details)`, {
+      place: what,
+    });
   }
   // OpenSSL does not say which certificate is out of date.
   for (const each of chain)
     assertValid(each === certificate ? what : `${what}: its CA "${oneLine(each.subject)}"`, each, now);
-  throw new PkiError({ code: 'NODE_OPENSSL', what, openSslCode: refusal });
+  throw new Problem('NODE_OPENSSL', `OpenSSL refuses it (${refusal})`, { place: what });
 }
 
 function pipeEnd(other: () => Duplex): Duplex {

@@ -9,10 +9,11 @@
  */
 
 import { X509Certificate } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { type CosignerIdentity, parseIdentityUri } from './cosigner-identity.js';
-import { PkiError } from './errors.js';
-import { isIssuedBy, oneLine } from './one-certificate.js';
+import { CLIENT_AUTH, isIssuedBy, oneLine, SERVER_AUTH } from './one-certificate.js';
 import { parseCertificateDer, parseCertificatesPem } from './pem.js';
+import { expired, notOfClusterCa, notYetValid, quoted } from './problems.js';
 
 export interface PeerCertificatePolicy {
   /** The cluster's authority, PEM. Up to four while one is being replaced. */
@@ -32,7 +33,7 @@ export interface PeerCertificatePolicy {
  * Checks a peer's certificate and returns the cosigner's name.
  *
  * @param certificate - DER, or Node's parsed form
- * @throws PkiError `CERTIFICATE_MALFORMED`, `CHAIN`, `EXPIRED`, `NOT_YET_VALID`, `USAGE`, `SAN`,
+ * @throws Problem `CERTIFICATE_MALFORMED`, `CHAIN`, `EXPIRED`, `NOT_YET_VALID`, `USAGE`, `SAN`,
  *   `CLUSTER`, `NAME_UNKNOWN`
  */
 export function checkPeerCertificate(certificate: Uint8Array | X509Certificate, policy: PeerCertificatePolicy): string {
@@ -42,10 +43,12 @@ export function checkPeerCertificate(certificate: Uint8Array | X509Certificate, 
   checkUsage(what, parsed);
   const { cluster, cosigner } = readIdentity(what, parsed);
   if (cluster !== policy.cluster) {
-    throw new PkiError({ code: 'CLUSTER', what, expected: policy.cluster, found: cluster });
+    throw new Problem('CLUSTER', `it is of cluster "${cluster}", not of "${policy.cluster}"`, { place: what });
   }
   if (!policy.allowedNames.includes(cosigner)) {
-    throw new PkiError({ code: 'NAME_UNKNOWN', what, expected: policy.allowedNames, found: cosigner });
+    const { allowedNames } = policy;
+    const expected = allowedNames.length === 0 ? 'but no cosigner is allowed here' : `not ${quoted(allowedNames)}`;
+    throw new Problem('NAME_UNKNOWN', `it names "${cosigner}", ${expected}`, { place: what });
   }
   return cosigner;
 }
@@ -54,7 +57,7 @@ export function checkPeerCertificate(certificate: Uint8Array | X509Certificate, 
  * Reads the only identity in a certificate, and checks nothing else. Ignores names of other kinds
  * (DNS, IP).
  *
- * @throws PkiError `SAN`
+ * @throws Problem `SAN`
  */
 export function readIdentity(what: string, certificate: X509Certificate): CosignerIdentity {
   const names = certificate.subjectAltName ?? '';
@@ -63,7 +66,11 @@ export function readIdentity(what: string, certificate: X509Certificate): Cosign
   const uris = names.split(', ').filter((name) => name.startsWith('URI:'));
   const identity = names.includes('"') || uris.length !== 1 ? undefined : parseIdentityUri((uris[0] ?? '').slice(4));
   if (identity === undefined)
-    throw new PkiError({ code: 'SAN', what, found: names === '' ? 'none' : names.slice(0, 500) });
+    throw new Problem(
+      'SAN',
+      `expected exactly one URI quorumsign://CLUSTER/NAME among the subject alternative names, found ${names === '' ? 'none' : names.slice(0, 500)}`,
+      { place: what },
+    );
   return identity;
 }
 
@@ -74,17 +81,11 @@ function checkChain(what: string, certificate: X509Certificate, { caPem, now }: 
     // The authority must be signed by itself. This also finds a damaged file. Otherwise the peer's
     // certificate would look like a stranger's.
     if (!authority.ca || !isIssuedBy(authority, authority)) {
-      throw new PkiError({
-        code: 'CHAIN',
-        what: authorityWhat,
-        reason: 'a damaged certificate or one without CA:TRUE',
-      });
+      throw notOfClusterCa(authorityWhat, 'a damaged certificate or one without CA:TRUE');
     }
   }
   const issuer = authorities.find((authority) => isIssuedBy(certificate, authority));
-  if (issuer === undefined) {
-    throw new PkiError({ code: 'CHAIN', what, reason: `a certificate issued by "${oneLine(certificate.issuer)}"` });
-  }
+  if (issuer === undefined) throw notOfClusterCa(what, `a certificate issued by "${oneLine(certificate.issuer)}"`);
   checkValidity({ what: authorityWhat, authority: true }, issuer, now);
   checkValidity({ what, authority: false }, certificate, now);
 }
@@ -93,17 +94,15 @@ function checkValidity(of: { what: string; authority: boolean }, certificate: X5
   const notBefore = new Date(certificate.validFrom);
   const notAfter = new Date(certificate.validTo);
   // Any comparison with an unreadable date is false. So with `!`, such a date is refused.
-  if (!(now >= notBefore)) throw new PkiError({ code: 'NOT_YET_VALID', what: of.what, notBefore, now });
-  if (!(now <= notAfter)) throw new PkiError({ code: 'EXPIRED', ...of, notAfter, now });
+  if (!(now >= notBefore)) throw notYetValid('NOT_YET_VALID', of.what, notBefore, now);
+  if (!(now <= notAfter)) throw expired(of, notAfter, now);
 }
 
 function checkUsage(what: string, certificate: X509Certificate): void {
-  if (certificate.ca) throw new PkiError({ code: 'USAGE', what, reason: 'CA:TRUE' });
+  const unfit = (found: string): Problem =>
+    new Problem('CERTIFICATE_USAGE', `this is not a cosigner's certificate: it has ${found}`, { place: what });
   const usages: readonly string[] = certificate.keyUsage ?? [];
-  for (const [usage, name] of [
-    ['1.3.6.1.5.5.7.3.1', 'server'],
-    ['1.3.6.1.5.5.7.3.2', 'client'],
-  ] as const) {
-    if (!usages.includes(usage)) throw new PkiError({ code: 'USAGE', what, reason: `no ${name} authentication` });
-  }
+  if (certificate.ca) throw unfit('CA:TRUE');
+  if (!usages.includes(SERVER_AUTH)) throw unfit('no server authentication');
+  if (!usages.includes(CLIENT_AUTH)) throw unfit('no client authentication');
 }

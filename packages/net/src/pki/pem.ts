@@ -5,7 +5,7 @@
  */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { PkiError } from './errors.js';
+import { Problem } from '@quorumsign/base';
 
 /** Largest PEM text that is read: 64 KiB. Ours have about 1 KiB. */
 export const PEM_BYTES_MAX = 64 * 1024;
@@ -13,7 +13,7 @@ export const PEM_BYTES_MAX = 64 * 1024;
  * The most authorities in one ca.pem. This is enough even if a second rotation begins during the
  * first.
  */
-export const AUTHORITIES_MAX = 4;
+const AUTHORITIES_MAX = 4;
 
 export interface PemBlock {
   /** For example `CERTIFICATE`. */
@@ -46,7 +46,7 @@ export function decodeCertificate(encoded: string | Uint8Array): X509Certificate
  * Parses exactly one certificate.
  *
  * @param what - how messages name it
- * @throws PkiError `CERTIFICATE_MALFORMED`
+ * @throws Problem `CERTIFICATE_MALFORMED`
  */
 export function parseCertificatePem(what: string, pem: string): X509Certificate {
   const [certificate] = parseCertificatesPem(what, pem, 1);
@@ -57,7 +57,7 @@ export function parseCertificatePem(what: string, pem: string): X509Certificate 
 /**
  * Parses 1 to `countMax` certificates.
  *
- * @throws PkiError `CERTIFICATE_MALFORMED`
+ * @throws Problem `CERTIFICATE_MALFORMED`
  */
 export function parseCertificatesPem(what: string, pem: string, countMax = AUTHORITIES_MAX): X509Certificate[] {
   if (pem.trim() === '') throw malformed(what, 'an empty file');
@@ -74,7 +74,7 @@ export function parseCertificatesPem(what: string, pem: string, countMax = AUTHO
 /**
  * Parses one DER certificate. Refuses trailing bytes.
  *
- * @throws PkiError `CERTIFICATE_MALFORMED`
+ * @throws Problem `CERTIFICATE_MALFORMED`
  */
 export function parseCertificateDer(what: string, der: Uint8Array): X509Certificate {
   const certificate = decodeCertificate(der);
@@ -85,10 +85,11 @@ export function parseCertificateDer(what: string, der: Uint8Array): X509Certific
 /**
  * Parses exactly one unencrypted PKCS #8 key on P-256.
  *
- * @throws PkiError `KEY_MALFORMED`
+ * @throws Problem `KEY_MALFORMED`
  */
 export function parsePrivateKeyPem(what: string, pem: string): KeyObject {
-  const refuse = (reason: string): PkiError => new PkiError({ code: 'KEY_MALFORMED', what, reason });
+  const refuse = (reason: string): Problem =>
+    new Problem('KEY_MALFORMED', `expected one whole PKCS #8 private key on P-256, found ${reason}`, { place: what });
   if (pem.trim() === '') throw refuse('an empty file');
   const other = pemBlocks(pem).find(({ label }) => label !== 'PRIVATE KEY');
   if (other !== undefined) throw refuse(`a block "${other.label}"`);
@@ -115,6 +116,6 @@ function isSameText(one: string, other: string): boolean {
   return one.replace(space, '') === other.replace(space, '');
 }
 
-function malformed(what: string, reason: string): PkiError {
-  return new PkiError({ code: 'CERTIFICATE_MALFORMED', what, reason });
+function malformed(what: string, reason: string): Problem {
+  return new Problem('CERTIFICATE_MALFORMED', `expected one whole X.509 certificate, found ${reason}`, { place: what });
 }

@@ -9,13 +9,11 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
-import { keyFits } from './certificate-key.js';
-import { PkiError } from './errors.js';
-import { readNodeKey } from './node-key.js';
-import { readNodeCertificates } from './node-pem.js';
-import { assertCertificateUsable, earliestEnd, isSelfSigned, oneLine } from './one-certificate.js';
+import { readNodeCertificates, readNodeKey } from './node-pem.js';
+import { assertCertificateUsable, earliestEnd, isSelfSigned, keyFits, oneLine } from './one-certificate.js';
+import { keyMismatch, noAltName, noChain, nodeExpired, notCertificates } from './problems.js';
 import { commonNameOf, formatSubjectAltName, readSubjectAltNames } from './subject-alt-name.js';
-import { EXPIRY_WARNING_DAYS, type NamedText } from './tls-identity.js';
+import { type NamedText, warnOfExpiry } from './tls-identity.js';
 
 export interface NodeServerFiles {
   /** PEM in any common form, the signer's own certificate first. */
@@ -36,12 +34,10 @@ export interface CheckedServerFiles {
   readonly warnings: readonly string[];
 }
 
-const DAY_MS = 86_400_000;
-
 /**
  * Checks that a server's files fit together and are valid now.
  *
- * @throws PkiError `NODE_CERTIFICATE_MALFORMED`, `NODE_KEY_MALFORMED`, `NODE_KEY_ENCRYPTED`,
+ * @throws Problem `NODE_CERTIFICATE_MALFORMED`, `NODE_KEY_MALFORMED`, `NODE_KEY_ENCRYPTED`,
  *   `KEY_MISMATCH`, `NODE_EXPIRED`, `NODE_NOT_YET_VALID`, `NODE_USAGE`, `NODE_WEAK`,
  *   `NODE_SAN_MISSING`, `NODE_CHAIN`
  */
@@ -55,8 +51,7 @@ export function checkNodeServerFiles(files: NodeServerFiles, now: Date): Checked
     assertCertificateUsable(at === 0 ? what : `${what}: "${oneLine(certificate.subject)}"`, certificate, 'signer', now);
   }
   const subjectAltNames = readSubjectAltNames(own).map(formatSubjectAltName);
-  if (subjectAltNames.length === 0)
-    throw new PkiError({ code: 'NODE_SAN_MISSING', what, commonName: commonNameOf(own) });
+  if (subjectAltNames.length === 0) throw noAltName(what, commonNameOf(own));
   const notAfter = earliestEnd(chain);
   const expiry = [warnOfNodeExpiry(what, notAfter, now)];
   if (files.clientCa !== undefined) expiry.push(checkClientCa(files.clientCa, now));
@@ -65,19 +60,16 @@ export function checkNodeServerFiles(files: NodeServerFiles, now: Date): Checked
 
 /** The warning that a certificate ends soon, in words; undefined if there is enough time. */
 export function warnOfNodeExpiry(what: string, notAfter: Date, now: Date): string | undefined {
-  const days = (notAfter.getTime() - now.getTime()) / DAY_MS;
-  if (days > EXPIRY_WARNING_DAYS) return undefined;
-  const left = days < 0 ? 'has ended' : `ends in ${Math.floor(days)} day${Math.floor(days) === 1 ? '' : 's'}`;
-  return `${what} ${left} (${notAfter.toISOString()}); issue a new one and put it in its place`;
+  return warnOfExpiry(what, notAfter, now, 'issue a new one and put it in its place');
 }
 
 function checkKey({ certificate, key }: NodeServerFiles, chain: readonly X509Certificate[]): void {
   const privateKey = readNodeKey(key.what, key.text);
   const at = chain.findIndex((each) => keyFits(each, privateKey));
-  if (at < 0) throw new PkiError({ code: 'KEY_MISMATCH', what: key.what });
+  if (at < 0) throw keyMismatch(key.what);
   if (at === 0) return;
   const found = `the certificate of ${key.what} in place ${at + 1}; put it first, its intermediates after it`;
-  throw new PkiError({ code: 'NODE_CERTIFICATE_MALFORMED', what: certificate.what, found });
+  throw notCertificates(certificate.what, found);
 }
 
 /** @returns a warning if the last of its authorities ends soon */
@@ -87,10 +79,10 @@ function checkClientCa({ what, text }: NamedText, now: Date): string | undefined
   if (usable.length === 0) {
     const issuer = oneLine(authorities[0]?.issuer);
     const reason = 'the file has no CA that signed itself';
-    throw new PkiError({ code: 'NODE_CHAIN', what, caWhat: what, issuer, reason });
+    throw noChain({ what, caWhat: what }, reason, issuer);
   }
   const ends = usable.map(({ validTo }) => Date.parse(validTo));
   const notAfter = new Date(Math.max(...ends));
-  if (notAfter < now) throw new PkiError({ code: 'NODE_EXPIRED', what, notAfter, now });
+  if (notAfter < now) throw nodeExpired(what, notAfter, now);
   return warnOfNodeExpiry(what, notAfter, now);
 }

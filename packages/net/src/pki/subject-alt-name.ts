@@ -9,7 +9,7 @@
 
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { PkiError } from './errors.js';
+import { badArgument } from './problems.js';
 
 export interface SubjectAltName {
   readonly kind: 'DNS' | 'IP' | 'URI';
@@ -26,23 +26,16 @@ const LABEL = /^[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9_])?$/;
  * Parses a name that an operator wrote: `DNS:sentry-0`, `IP:10.0.1.9`, `URI:…`, or a bare host name
  * or address. A DNS name may begin with `*.`.
  *
- * @throws PkiError `ARGUMENT`
+ * @throws Problem `ARGUMENT`
  */
 export function parseSubjectAltName(text: string): SubjectAltName {
   const match = /^(DNS|IP|URI):(.*)$/i.exec(text);
   const kind = match?.[1]?.toUpperCase();
   const value = match?.[2] ?? text;
-  const name =
-    kind === 'URI'
-      ? uriName(value)
-      : kind === 'IP'
-        ? ipName(value)
-        : kind === 'DNS'
-          ? dnsName(value)
-          : (ipName(value) ?? dnsName(value));
+  const name = kind === undefined ? (ipName(value) ?? dnsName(value)) : nameOf(kind, value);
   if (name !== undefined) return name;
   const expected = 'DNS:host.example, IP:10.0.1.9, URI:scheme://… or a bare host name or address';
-  throw new PkiError({ code: 'ARGUMENT', what: 'subject alternative name', expected, found: JSON.stringify(text) });
+  throw badArgument('subject alternative name', expected, JSON.stringify(text));
 }
 
 /** The inverse of {@link parseSubjectAltName}. Always includes the kind. */
@@ -55,17 +48,9 @@ export function formatSubjectAltName({ kind, value }: SubjectAltName): string {
  * not parse.
  */
 export function readSubjectAltNames(certificate: X509Certificate): SubjectAltName[] {
-  return listSubjectAltNames(certificate).flatMap(({ kind, value }) => {
-    const name =
-      kind === 'DNS'
-        ? dnsName(value)
-        : kind === 'IP Address'
-          ? ipName(value)
-          : kind === 'URI'
-            ? uriName(value)
-            : undefined;
-    return name === undefined ? [] : [name];
-  });
+  return listSubjectAltNames(certificate).flatMap(
+    ({ kind, value }) => nameOf(kind === 'IP Address' ? 'IP' : kind, value) ?? [],
+  );
 }
 
 /** All names on a certificate, of any kind, as lines for people to read. */
@@ -115,6 +100,12 @@ function unquote(text: string): string {
   } catch {
     return text; // Shown as it is. It is not a valid name, so it matches nothing.
   }
+}
+
+function nameOf(kind: string, value: string): SubjectAltName | undefined {
+  if (kind === 'DNS') return dnsName(value);
+  if (kind === 'IP') return ipName(value);
+  return kind === 'URI' ? uriName(value) : undefined;
 }
 
 function dnsName(text: string): SubjectAltName | undefined {

@@ -9,10 +9,9 @@
 
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { asUtf8, readInput } from '@quorumsign/base';
-import { checkPrivateKey } from './certificate-key.js';
-import { PkiError } from './errors.js';
+import { asUtf8, errnoOf, Problem, readInput } from '@quorumsign/base';
 import { isFileOpenToOthers } from './file-access.js';
+import { checkPrivateKey, earliestEnd } from './one-certificate.js';
 import { checkPeerCertificate } from './peer-certificate.js';
 import { PEM_BYTES_MAX, parseCertificatePem, parseCertificatesPem, parsePrivateKeyPem } from './pem.js';
 
@@ -49,12 +48,13 @@ export interface TlsIdentityTexts {
 /** Warn if fewer days than this are left. */
 export const EXPIRY_WARNING_DAYS = 30;
 const DAY_MS = 86_400_000;
+const RENEW = 'renew it with quorumsign certs renew, then quorumsign config reload: no restart is needed';
 
 /**
  * Reads and checks the three files.
  *
  * @param directory - the folder, `tls/` in a home
- * @throws PkiError any code of {@link checkPeerCertificate}, and `FILE`, `KEY_PERMISSIONS`,
+ * @throws Problem `certificate` any code of {@link checkPeerCertificate}, and `FILE`, `KEY_PERMISSIONS`,
  *   `KEY_MALFORMED`, `KEY_MISMATCH`
  */
 export async function loadTlsIdentity(directory: string, expected: TlsIdentityExpectation): Promise<TlsIdentity> {
@@ -75,7 +75,7 @@ export async function loadTlsIdentity(directory: string, expected: TlsIdentityEx
 /**
  * Checks the contents of the three files. The files need not exist yet.
  *
- * @throws PkiError any code of {@link checkPeerCertificate}, and `KEY_MALFORMED`, `KEY_MISMATCH`
+ * @throws Problem `certificate` any code of {@link checkPeerCertificate}, and `KEY_MALFORMED`, `KEY_MISMATCH`
  */
 export function checkTlsIdentity(files: TlsIdentityTexts, expected: TlsIdentityExpectation): TlsIdentity {
   const authorities = parseCertificatesPem(files.ca.what, files.ca.text);
@@ -89,10 +89,7 @@ export function checkTlsIdentity(files: TlsIdentityTexts, expected: TlsIdentityE
     now: expected.now,
     what,
   });
-  const ends = [certificate, ...authorities.filter((ca) => certificate.checkIssued(ca))].map((each) =>
-    Date.parse(each.validTo),
-  );
-  const notAfter = new Date(Math.min(...ends));
+  const notAfter = earliestEnd([certificate, ...authorities.filter((ca) => certificate.checkIssued(ca))]);
   return {
     caPem: files.ca.text,
     certificatePem: text,
@@ -103,15 +100,15 @@ export function checkTlsIdentity(files: TlsIdentityTexts, expected: TlsIdentityE
 }
 
 /** The warning that a certificate ends soon, in words; undefined if there is enough time. */
-export function warnOfExpiry(what: string, notAfter: Date, now: Date): string | undefined {
+export function warnOfExpiry(what: string, notAfter: Date, now: Date, remedy: string = RENEW): string | undefined {
   const days = (notAfter.getTime() - now.getTime()) / DAY_MS;
   if (days > EXPIRY_WARNING_DAYS) return undefined;
   const left = days < 0 ? 'has ended' : `ends in ${Math.floor(days)} day${Math.floor(days) === 1 ? '' : 's'}`;
-  return `${what} ${left} (${notAfter.toISOString()}); renew it with quorumsign certs renew, then quorumsign config reload: no restart is needed`;
+  return `${what} ${left} (${notAfter.toISOString()}); ${remedy}`;
 }
 
 /**
- * @throws PkiError `KEY_PERMISSIONS` if others may read the key ({@link isFileOpenToOthers}),
+ * @throws Problem `KEY_PERMISSIONS` if others may read the key ({@link isFileOpenToOthers}),
  *   `FILE`
  */
 export async function checkKeyPermissions(path: string): Promise<void> {
@@ -119,22 +116,23 @@ export async function checkKeyPermissions(path: string): Promise<void> {
     throw unreadable(path, cause);
   });
   if (!found.isFile()) return; // A pipe, which nobody else can read. A folder is refused later, when it is read.
-  if (await isFileOpenToOthers(path, found, 'secret'))
-    throw new PkiError({ code: 'KEY_PERMISSIONS', what: path, mode: found.mode & 0o777 });
-}
-
-async function readPem(path: string): Promise<string> {
-  try {
-    const bytes = await readInput(path, PEM_BYTES_MAX);
-    if (bytes.length > PEM_BYTES_MAX)
-      throw new PkiError({ code: 'FILE', what: path, reason: `more than ${PEM_BYTES_MAX} bytes` });
-    return asUtf8(bytes).toString('latin1'); // PEM is ASCII. The parser must see all other bytes and refuse them.
-  } catch (cause) {
-    throw cause instanceof PkiError ? cause : unreadable(path, cause);
+  if (await isFileOpenToOthers(path, found, 'secret')) {
+    const mode = (found.mode & 0o777).toString(8).padStart(4, '0');
+    const text = `its mode is ${mode}, so others may read the key; run: chmod 600 ${path}`;
+    throw new Problem('KEY_PERMISSIONS', text, { place: path, mode });
   }
 }
 
-function unreadable(path: string, cause: unknown): PkiError {
-  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'an error';
-  return new PkiError({ code: 'FILE', what: path, reason: code === 'ENOENT' ? 'no such file' : code }, { cause });
+async function readPem(path: string): Promise<string> {
+  const bytes = await readInput(path, PEM_BYTES_MAX).catch((cause: unknown) => {
+    throw unreadable(path, cause);
+  });
+  if (bytes.length > PEM_BYTES_MAX) throw unreadable(path, undefined, `more than ${PEM_BYTES_MAX} bytes`);
+  return asUtf8(bytes).toString('latin1'); // PEM is ASCII. The parser must see all other bytes and refuse them.
+}
+
+function unreadable(path: string, cause: unknown, why?: string): Problem {
+  const code = errnoOf(cause) ?? 'an error';
+  const text = `it cannot be read (${why ?? (code === 'ENOENT' ? 'no such file' : code)}); check the path and its owner`;
+  return new Problem('TLS_FILES', text, { place: path, cause });
 }

@@ -9,8 +9,7 @@ import {
   NAMES_MAX,
   PATIENCE_MS,
 } from '../../src/dial/address-book.js';
-import { STAGGER_MS } from '../../src/dial/attempts.js';
-import { ADDRESS_WAIT_MS, dial } from '../../src/dial/dial.js';
+import { ADDRESS_WAIT_MS, dial, STAGGER_MS } from '../../src/dial/dial.js';
 import type { DialFailure } from '../../src/dial/dial-failure.js';
 import { FakeDns, TestClock } from './fake-dns.js';
 

@@ -1,7 +1,7 @@
 /** Name servers and clocks that a test controls. Nothing here asks a real name server. */
 
 import type { Clock } from '@quorumsign/base';
-import type { Lookup } from '../../src/dial/lookup.js';
+import type { Lookup } from '../../src/dial/lookup-processes.js';
 
 /** A clock that `skip` moves forward. If it `flows`, real time moves it too, for real sockets. */
 export class TestClock implements Clock {

@@ -3,8 +3,8 @@
  * sockets and against the in-memory implementation.
  */
 
+import { Problem } from '@quorumsign/base';
 import { afterEach, describe, expect, it } from 'vitest';
-import { PeerError } from '../../src/peer/errors.js';
 import { FRAME_BYTES_MAX, SEND_QUEUE_BYTES_MAX } from '../../src/peer/transport.js';
 import { flavours, lastError, type Node } from './flavours.js';
 
@@ -83,7 +83,7 @@ describe.each(flavours)('%s transport', (_, makeLab) => {
     const frames = beta.events.events.flatMap((event) => (event.kind === 'frame' ? [event.frame] : []));
     expect(frames[0]).toHaveLength(0);
     expect(Buffer.compare(frames[1] ?? Buffer.of(), largest)).toBe(0);
-    expect(() => alpha.transport.send('beta', new Uint8Array(FRAME_BYTES_MAX + 1))).toThrow(PeerError);
+    expect(() => alpha.transport.send('beta', new Uint8Array(FRAME_BYTES_MAX + 1))).toThrow(Problem);
     expect(() => alpha.transport.send('beta', new Uint8Array(FRAME_BYTES_MAX + 1))).toThrow(/^FRAME_TOO_LARGE/);
   });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Connection } from '../../src/peer/connection.js';
 import { makeHello } from '../../src/peer/hello.js';
 import { encodeFrame, encodeGoodbye, encodeHello, encodePing, encodePong } from '../../src/peer/packet.js';
-import type { PacketStreamEvents } from '../../src/peer/packet-stream.js';
+import type { PacketStreamEvents } from '../../src/peer/transport.js';
 import { countingRandom, ManualClock } from './manual-clock.js';
 
 /** A fixed seed, so that every run has the same cases. */

@@ -6,9 +6,12 @@
 import { randomBytes } from 'node:crypto';
 import { systemClock } from '@quorumsign/base';
 import { freePort } from '../../../../test/support/ports.js';
-import { createGrpcTransport, type GrpcPeerTransport } from '../../src/peer/grpc-transport.js';
-import type { GrpcTransportOptions } from '../../src/peer/options.js';
-import type { PeerTlsIdentity } from '../../src/peer/tls-settings.js';
+import type { PeerTlsIdentity } from '../../src/peer/grpc-service.js';
+import {
+  createGrpcTransport,
+  type GrpcPeerTransport,
+  type GrpcTransportOptions,
+} from '../../src/peer/grpc-transport.js';
 import type { PeerAddress } from '../../src/peer/transport.js';
 import { createClusterAuthority, issueCosignerCertificate } from '../../src/pki/certificate-authority.js';
 import type { CertificateWithKey } from '../../src/pki/certificate-making.js';

@@ -1,6 +1,6 @@
+import { Problem } from '@quorumsign/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PeerError } from '../../src/peer/errors.js';
 import { Packet as Generated } from '../../src/peer/gen/peer/peer.js';
 import {
   CONTROL_BYTES_MAX,
@@ -45,7 +45,7 @@ function reencode(bytes: Uint8Array): Buffer | undefined {
   try {
     packet = decodePacket(bytes);
   } catch (error) {
-    expect(error).toBeInstanceOf(PeerError);
+    expect(error).toBeInstanceOf(Problem);
     expect(error).toMatchObject({ code: 'PACKET_MALFORMED' });
     return undefined;
   }

@@ -7,15 +7,15 @@ import { connect as connectHttp2 } from 'node:http2';
 import { createServer } from 'node:net';
 import { connect } from 'node:tls';
 import { Client, credentials } from '@grpc/grpc-js';
+import { Problem } from '@quorumsign/base';
 import { afterEach, describe, expect, it } from 'vitest';
+import { passThrough } from '../../src/grpc-guard/bytes-method.js';
 import { HANDSHAKE_TIMEOUT_MS } from '../../src/peer/connection.js';
-import { PeerError } from '../../src/peer/errors.js';
 import { dialPeer } from '../../src/peer/grpc-dial.js';
-import { EXCHANGE_PATH, passThrough } from '../../src/peer/grpc-service.js';
+import { EXCHANGE_PATH } from '../../src/peer/grpc-service.js';
 import { createGrpcTransport } from '../../src/peer/grpc-transport.js';
 import { decodePacket, encodeFrame, encodeHello, encodePing, encodePong, type Packet } from '../../src/peer/packet.js';
-import type { PacketStream } from '../../src/peer/packet-stream.js';
-import { FRAME_BYTES_MAX } from '../../src/peer/transport.js';
+import { FRAME_BYTES_MAX, type PacketStream } from '../../src/peer/transport.js';
 import { GrpcLab, identityOf, issue, type LabNode } from './grpc-lab.js';
 import { ManualClock } from './manual-clock.js';
 import { realDependencies } from './real-dependencies.js';
@@ -317,18 +317,13 @@ describe('limits and lifecycle', () => {
       { peers: lab.peers(...Array.from({ length: 64 }, (_, index) => `m${index}`)) },
       'peers: expected at most 63, found 64',
     ],
-    ['a short boot id', { bootId: 'ab' }, 'bootId: expected 16 bytes in lower-case hex, found ab'],
-    ['a boot id in capitals', { bootId: 'AB'.repeat(16) }, 'bootId'],
     ['an address without port', { listen: '127.0.0.1' }, 'listen: expected HOST:PORT, found "127.0.0.1"'],
     ['a port too high', { listen: '127.0.0.1:65536' }, 'listen'],
     ['a peer without port', { peers: [{ name: 'beta', address: 'beta:' }] }, 'address of beta'],
     ['a peer with port 0', { peers: [{ name: 'beta', address: 'beta:0' }] }, 'address of beta'],
-    ['a silence too short', { silenceMs: 99 }, 'silenceMs: expected 100 to 60000, found 99'],
-    ['a silence too long', { silenceMs: 60_001 }, 'silenceMs'],
-    ['versions upside down', { versions: { min: 2, max: 1 } }, 'versions'],
   ])('refuses options with %s', (_, change, message) => {
     const make = () => createGrpcTransport(lab.options('alpha', change), realDependencies());
-    expect(make).toThrow(PeerError);
+    expect(make).toThrow(Problem);
     expect(make).toThrow(`OPTIONS: ${message}`);
   });
 });

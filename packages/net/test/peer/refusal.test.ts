@@ -5,7 +5,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { createServer as createTcpServer, type Server } from 'node:net';
 import { type ConnectionOptions, connect, createServer } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { GrpcTransportOptions } from '../../src/peer/options.js';
+import type { GrpcTransportOptions } from '../../src/peer/grpc-transport.js';
 import { createClusterAuthority } from '../../src/pki/certificate-authority.js';
 import { AUTHORITY, GrpcLab, identityOf, issue, type LabNode } from './grpc-lab.js';
 

@@ -1,8 +1,8 @@
 /** Peers that come, go and move while the transports run. */
 
 import { connect as connectHttp2 } from 'node:http2';
+import { Problem } from '@quorumsign/base';
 import { afterEach, describe, expect, it } from 'vitest';
-import { PeerError } from '../../src/peer/errors.js';
 import { EXCHANGE_PATH } from '../../src/peer/grpc-service.js';
 import { createGrpcTransport } from '../../src/peer/grpc-transport.js';
 import { flavours, lastError, type Node } from './flavours.js';
@@ -90,7 +90,7 @@ describe.each(flavours)('%s transport', (_, makeLab) => {
       ['gamma', 'alpha'],
     ]) {
       const set = () => alpha.transport.setPeers(lab.peers(...names));
-      expect(set).toThrow(PeerError);
+      expect(set).toThrow(Problem);
       expect(set).toThrow(/^OPTIONS: peers/);
     }
     expect(alpha.transport.status()).toMatchObject([{ name: 'beta', connected: true }]);

@@ -1,9 +1,17 @@
 import { X509Certificate } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
 import { createClusterAuthority, issueCosignerCertificate } from '../../src/pki/certificate-authority.js';
-import { describeCertificate } from '../../src/pki/describe-certificate.js';
-import { PkiError } from '../../src/pki/errors.js';
+import { describeParsedCertificate } from '../../src/pki/describe-certificate.js';
+import { keyFits } from '../../src/pki/one-certificate.js';
+import { parseCertificatePem, parsePrivateKeyPem } from '../../src/pki/pem.js';
 import { AUTHORITY, CLUSTER, issueOdd, NOW } from './certificates.js';
+
+const describeCertificate = (pem: string, keyPem?: string) => {
+  const certificate = parseCertificatePem('certificate', pem);
+  const fits = keyPem ? keyFits(certificate, parsePrivateKeyPem('key', keyPem)) : undefined;
+  return { ...describeParsedCertificate(certificate), keyFits: fits };
+};
 
 const alpha = await issueCosignerCertificate({ authority: AUTHORITY, cluster: CLUSTER, cosigner: 'alpha', now: NOW });
 
@@ -93,7 +101,7 @@ describe('issueCosignerCertificate', () => {
   ])('refuses %s', async (_, change, code) => {
     const options = { authority: AUTHORITY, cluster: CLUSTER, cosigner: 'alpha', now: NOW, ...change };
     const error = await issueCosignerCertificate(options).catch((reason: unknown) => reason);
-    expect(error).toBeInstanceOf(PkiError);
+    expect(error).toBeInstanceOf(Problem);
     expect(error).toMatchObject({ code });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isStrongSignature, loadCertificateReader, unknownCritical } from '../../src/pki/certificate-details.js';
+import { isStrongSignature, loadCertificateReader, unknownCritical } from '../../src/pki/describe-certificate.js';
 import { CLIENT, make } from './node-certificates.js';
 
 const CERT_SIGN = 1 << 5;

@@ -1,14 +1,16 @@
 import { X509Certificate } from 'node:crypto';
+import { isProblem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
-import { createClusterAuthority } from '../../src/pki/certificate-authority.js';
+import {
+  createClusterAuthority,
+  createNodeAuthority,
+  issueNodeCertificate,
+} from '../../src/pki/certificate-authority.js';
 import { describeParsedCertificate } from '../../src/pki/describe-certificate.js';
-import { PkiError } from '../../src/pki/errors.js';
-import { createNodeAuthority, issueNodeCertificate } from '../../src/pki/node-authority.js';
-import { checkNodeCertificate } from '../../src/pki/node-certificate.js';
-import { readNodeKey } from '../../src/pki/node-key.js';
-import { readNodeCertificates } from '../../src/pki/node-pem.js';
+import { checkNodeCertificate, checkServerCertificate } from '../../src/pki/node-certificate.js';
+import { readNodeCertificates, readNodeKey } from '../../src/pki/node-pem.js';
+import { keyFits } from '../../src/pki/one-certificate.js';
 import { guessVerdict } from '../../src/pki/openssl-verdict.js';
-import { checkServerCertificate } from '../../src/pki/server-certificate.js';
 import { letsClientIn } from './tls-handshake.js';
 
 const NOW = new Date('2026-03-01T12:00:00Z');
@@ -26,7 +28,7 @@ async function codeOf(made: Promise<unknown>): Promise<string> {
     await made;
     return 'made';
   } catch (error) {
-    if (!(error instanceof PkiError)) throw error;
+    if (!isProblem(error, 'certificate')) throw error;
     expect(error.message).toMatch(/^[A-Z_]+: .+: .+[;,] /);
     return error.code;
   }
@@ -34,17 +36,15 @@ async function codeOf(made: Promise<unknown>): Promise<string> {
 
 describe('createNodeAuthority', () => {
   it('makes an authority for ten years that signs only leaf certificates', () => {
-    const found = describeParsedCertificate(
-      new X509Certificate(authority.certificatePem),
-      readNodeKey('x', authority.keyPem),
-    );
+    const certificate = new X509Certificate(authority.certificatePem);
+    const found = describeParsedCertificate(certificate);
+    expect(keyFits(certificate, readNodeKey('x', authority.keyPem))).toBe(true);
     expect(found).toMatchObject({
       subject: 'CN=Quorumsign node CA sentries of U',
       authority: true,
       selfSigned: true,
       usages: [],
       keyKind: 'EC P-256',
-      keyFits: true,
       notBefore: new Date('2026-03-01T11:00:00Z'),
       notAfter: new Date('2036-03-01T12:00:00Z'),
     });

@@ -1,6 +1,6 @@
 import { createPrivateKey } from 'node:crypto';
+import { isProblem, type Problem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
-import { PkiError } from '../../src/pki/errors.js';
 import { type AllowedNodes, checkNodeCertificate } from '../../src/pki/node-certificate.js';
 import { askOpenSsl, guessVerdict } from '../../src/pki/openssl-verdict.js';
 import { ANY, CLIENT, FUTURE, type Made, make, NODE_NOW, PAST, SERVER, type Shape } from './node-certificates.js';
@@ -221,7 +221,7 @@ const CASES: readonly Case[] = [
 
 const certificatesOf = (all: readonly Made[]) => all.map(({ certificate }) => certificate);
 
-async function errorOf({ chain, authorities = [root], allowed }: Case, hasKey = true): Promise<PkiError | undefined> {
+async function errorOf({ chain, authorities = [root], allowed }: Case, hasKey = true): Promise<Problem | undefined> {
   const [shown, trusted] = [certificatesOf(chain), certificatesOf(authorities)];
   const key = createPrivateKey(chain[0]?.keyPem ?? '');
   const verdict = hasKey
@@ -231,7 +231,7 @@ async function errorOf({ chain, authorities = [root], allowed }: Case, hasKey = 
     checkNodeCertificate(verdict, allowed, JUDGED);
     return undefined;
   } catch (error) {
-    if (error instanceof PkiError) return error;
+    if (isProblem(error, 'certificate')) return error;
     throw error;
   }
 }

@@ -1,10 +1,16 @@
 import { createPublicKey, generateKeyPairSync } from 'node:crypto';
+import { isProblem, Problem } from '@quorumsign/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { keyFits } from '../../src/pki/certificate-key.js';
-import { PkiError } from '../../src/pki/errors.js';
-import { holdsPrivateKey, isNodeKeyEncrypted, keyKindOf, readNodeKey } from '../../src/pki/node-key.js';
-import { NODE_PEM_BYTES_MAX, readNodeCertificates } from '../../src/pki/node-pem.js';
+import {
+  holdsPrivateKey,
+  isNodeKeyEncrypted,
+  keyKindOf,
+  NODE_PEM_BYTES_MAX,
+  readNodeCertificates,
+  readNodeKey,
+} from '../../src/pki/node-pem.js';
+import { keyFits } from '../../src/pki/one-certificate.js';
 import { exportedKey, make } from './node-certificates.js';
 
 const one = await make({ subject: 'CN=one', ca: true });
@@ -39,7 +45,7 @@ function codeOf(read: () => unknown): string {
     read();
     return 'accepted';
   } catch (error) {
-    if (!(error instanceof PkiError)) throw error;
+    if (!isProblem(error, 'certificate')) throw error;
     expect(error.message).toMatch(/^[A-Z_]+: .+: .+[;,] /);
     expect(error.message).not.toContain(PASSPHRASE);
     expect(error.cause === undefined || !String(error.cause).includes(PASSPHRASE)).toBe(true);
@@ -120,7 +126,7 @@ describe('readNodeCertificates', () => {
         try {
           for (const found of readNodeCertificates('x', text)) expect(found.raw.length).toBeGreaterThan(0);
         } catch (error) {
-          expect(error).toBeInstanceOf(PkiError);
+          expect(error).toBeInstanceOf(Problem);
         }
       }),
     );

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
+import { isProblem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
 import { createClusterAuthority, issueCosignerCertificate } from '../../src/pki/certificate-authority.js';
-import { PkiError } from '../../src/pki/errors.js';
 import { checkPeerCertificate } from '../../src/pki/peer-certificate.js';
 import { AUTHORITY, CLUSTER, issueOdd, NOW, type OddCertificate } from './certificates.js';
 
@@ -16,7 +16,7 @@ function codeOf(act: () => unknown): string {
   try {
     act();
   } catch (error) {
-    if (error instanceof PkiError) return error.code;
+    if (isProblem(error, 'certificate')) return error.code;
     throw error;
   }
   return 'accepted';
@@ -52,9 +52,9 @@ describe('checkPeerCertificate', () => {
     ['another cluster', { uris: ['quorumsign://other/beta'] }, 'CLUSTER'],
     ['a name not in the list', { uris: ['quorumsign://my-validator/delta'] }, 'NAME_UNKNOWN'],
     ['a name in other letters', { uris: ['quorumsign://my-validator/Beta'] }, 'NAME_UNKNOWN'],
-    ['an authority', { uris: [BETA_URI], authority: true }, 'USAGE'],
-    ['no client authentication', { uris: [BETA_URI], usages: ['1.3.6.1.5.5.7.3.1'] }, 'USAGE'],
-    ['no server authentication', { uris: [BETA_URI], usages: ['1.3.6.1.5.5.7.3.2'] }, 'USAGE'],
+    ['an authority', { uris: [BETA_URI], authority: true }, 'CERTIFICATE_USAGE'],
+    ['no client authentication', { uris: [BETA_URI], usages: ['1.3.6.1.5.5.7.3.1'] }, 'CERTIFICATE_USAGE'],
+    ['no server authentication', { uris: [BETA_URI], usages: ['1.3.6.1.5.5.7.3.2'] }, 'CERTIFICATE_USAGE'],
     ['a past end', { uris: [BETA_URI], notAfter: new Date(NOW.getTime() - 500) }, 'EXPIRED'],
     ['a future begin', { uris: [BETA_URI], notBefore: new Date(NOW.getTime() + 1000) }, 'NOT_YET_VALID'],
   ])('refuses %s', async (_, odd, code) => {

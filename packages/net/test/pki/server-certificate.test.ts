@@ -1,7 +1,7 @@
 import { createPrivateKey } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { checkServerCertificate } from '../../src/pki/node-certificate.js';
 import { askOpenSsl } from '../../src/pki/openssl-verdict.js';
-import { checkServerCertificate } from '../../src/pki/server-certificate.js';
 import { CLIENT, FUTURE, type Made, make, NODE_NOW, PAST, SERVER } from './node-certificates.js';
 
 const NAMES = [

@@ -1,6 +1,6 @@
 import { createPrivateKey } from 'node:crypto';
+import { isProblem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
-import { PkiError } from '../../src/pki/errors.js';
 import { checkNodeServerFiles, warnOfNodeExpiry } from '../../src/pki/server-files.js';
 import { CLIENT, exportedKey, FUTURE, make, NODE_NOW, PAST, SERVER } from './node-certificates.js';
 
@@ -118,7 +118,7 @@ function codeOf(run: () => unknown): string {
     run();
     return 'accepted';
   } catch (error) {
-    if (error instanceof PkiError) return error.code;
+    if (isProblem(error, 'certificate')) return error.code;
     throw error;
   }
 }

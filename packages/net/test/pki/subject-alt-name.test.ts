@@ -1,6 +1,6 @@
+import { Problem } from '@quorumsign/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PkiError } from '../../src/pki/errors.js';
 import {
   commonNameOf,
   formatSubjectAltName,
@@ -66,7 +66,7 @@ describe('parseSubjectAltName', () => {
           const name = formatSubjectAltName(parseSubjectAltName(text));
           expect(formatSubjectAltName(parseSubjectAltName(name))).toBe(name);
         } catch (error) {
-          expect(error).toBeInstanceOf(PkiError);
+          expect(error).toBeInstanceOf(Problem);
         }
       }),
     );

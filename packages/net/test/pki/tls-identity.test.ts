@@ -3,9 +3,9 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
+import { isProblem } from '@quorumsign/base';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { issueCosignerCertificate } from '../../src/pki/certificate-authority.js';
-import { PkiError } from '../../src/pki/errors.js';
 import { loadTlsIdentity, warnOfExpiry } from '../../src/pki/tls-identity.js';
 import { AUTHORITY, CLUSTER, issueOdd, NOW } from './certificates.js';
 
@@ -27,7 +27,7 @@ async function codeOf(expected = EXPECTED): Promise<string> {
     await loadTlsIdentity(directory, expected);
     return 'accepted';
   } catch (error) {
-    if (!(error instanceof PkiError)) throw error;
+    if (!isProblem(error, 'certificate')) throw error;
     expect(error.message).toMatch(/^[A-Z_]+: .+: .+[;(]/);
     expect(error.message).not.toContain(alpha.keyPem.slice(30, 60));
     return error.code;
@@ -85,7 +85,7 @@ describe('loadTlsIdentity', () => {
   it.each(Object.keys(FILES))('names the missing file if it is %s', async (name) => {
     await rm(join(directory, name));
     await expect(loadTlsIdentity(directory, EXPECTED)).rejects.toThrow(
-      `FILE: ${join(directory, name)}: it cannot be read (no such file)`,
+      `TLS_FILES: ${join(directory, name)}: it cannot be read (no such file)`,
     );
   });
 
@@ -120,7 +120,7 @@ describe('loadTlsIdentity', () => {
 
   it('refuses an oversized file', async () => {
     await write('ca.pem', 'x'.repeat(70_000));
-    expect(await codeOf()).toBe('FILE');
+    expect(await codeOf()).toBe('TLS_FILES');
   });
 
   it.each(Object.entries(FILES))('refuses every truncation of %s', async (name, content) => {

@@ -6,8 +6,9 @@
  * dial.
  */
 
-import { parseHostPort } from '@quorumsign/base';
-import { PrivvalError } from '../errors.js';
+import { isIPv4 } from 'node:net';
+import { type HostPort, Problem, parseHostPort } from '@quorumsign/base';
+import { formatAddress } from '@quorumsign/net/dial';
 import { parsePeerId } from '../noise/peer-id.js';
 
 export type NodeAddress =
@@ -40,10 +41,14 @@ export const SOCKET_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
  * Parses `tcp://host:port` (IPv6 in brackets), `tcp://ID@host:port`, `host:port`, `unix:///path` or
  * `noise://PEERID@host:port`.
  *
- * @throws PrivvalError `ADDRESS_INVALID`
+ * @throws Problem `ADDRESS_INVALID`
  */
 export function parseNodeAddress(address: string): NodeAddress {
-  const invalid = (problem: string) => new PrivvalError({ code: 'ADDRESS_INVALID', address, problem });
+  const invalid = (problem: string) =>
+    new Problem(
+      'ADDRESS_INVALID',
+      `node address ${JSON.stringify(address)}: ${problem}; use tcp://host:port, unix:///path or noise://PEERID@ip:port`,
+    );
   const schemeEnd = address.indexOf('://');
   const scheme = schemeEnd < 0 ? 'tcp' : address.slice(0, schemeEnd);
   const rest = schemeEnd < 0 ? address : address.slice(schemeEnd + 3);
@@ -71,4 +76,23 @@ export function parseNodeAddress(address: string): NodeAddress {
     throw invalid('expected 40 hexadecimal digits before the @, the id of a SecretConnection identity');
   }
   return { kind: 'tcp', host, port, pinned: identity?.toLowerCase() };
+}
+
+// The address where the server for nodes listens: `grpc://host:port`. An IPv6 address is in
+// brackets. Port 0 takes a free port.
+
+/** @throws Problem `ADDRESS_INVALID` */
+export function parseGrpcListen(address: string): HostPort {
+  const parsed = parseHostPort(address.slice('grpc://'.length), 'numbered-zone');
+  if (address.startsWith('grpc://') && 'host' in parsed) return parsed;
+  throw new Problem('ADDRESS_INVALID', `node address ${JSON.stringify(address)}: expected grpc://HOST:PORT`);
+}
+
+export function formatGrpcListen({ host, port }: HostPort): string {
+  return `grpc://${formatAddress(host, port)}`;
+}
+
+/** Whether only this machine can reach the host. */
+export function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 }

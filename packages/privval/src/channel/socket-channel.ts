@@ -6,9 +6,9 @@
  */
 
 import type { Socket } from 'node:net';
-import { PrivvalError } from '../errors.js';
-import type { ChannelEvents, NodeChannel } from './node-channel.js';
-import type { SecurityLayer } from './security-layer.js';
+import { isProblem, type Problem } from '@quorumsign/base';
+import { connectionClosed } from '../problems.js';
+import type { ChannelEvents, NodeChannel, SecurityLayer } from './node-channel.js';
 import type { SocketOpener } from './socket-opener.js';
 
 /**
@@ -21,15 +21,7 @@ const UNSENT_BYTES_MAX = 1024 * 1024;
  * Connects a socket and runs a layer's handshake over it. The layer is made only then: its keys cost
  * more than a dial, and a node that is down is dialled every second.
  */
-export function openSocketChannel(
-  opener: SocketOpener,
-  createLayer: () => SecurityLayer,
-  events: ChannelEvents,
-): NodeChannel {
-  return new SocketChannel(opener, createLayer, events);
-}
-
-class SocketChannel implements NodeChannel {
+export class SocketChannel implements NodeChannel {
   readonly limitsConnect: boolean;
   readonly #opener: SocketOpener;
   readonly #createLayer: () => SecurityLayer;
@@ -56,9 +48,8 @@ class SocketChannel implements NodeChannel {
     if (this.#ended || this.#socket === undefined) return;
     this.#opener.served();
     this.#socket.write(this.#layer.seal(bytes));
-    if (this.#socket.writableLength > (this.#opener.unsentBytesMax ?? UNSENT_BYTES_MAX)) {
-      this.#fail(new PrivvalError({ code: 'CONNECTION_CLOSED', reason: 'the node does not read its replies' }));
-    }
+    if (this.#socket.writableLength > (this.#opener.unsentBytesMax ?? UNSENT_BYTES_MAX))
+      this.#fail(connectionClosed('the node does not read its replies'));
   }
 
   /**
@@ -81,11 +72,11 @@ class SocketChannel implements NodeChannel {
   #onConnect(socket: Socket): void {
     this.#socket = socket;
     socket.on('data', (chunk: Buffer) => this.#guard(() => this.#onData(socket, chunk)));
-    socket.on('end', () => this.#fail(new PrivvalError({ code: 'CONNECTION_CLOSED', reason: 'end of stream' })));
+    socket.on('end', () => this.#fail(connectionClosed('end of stream')));
     socket.on('error', (cause: NodeJS.ErrnoException) =>
-      this.#fail(new PrivvalError({ code: 'CONNECTION_CLOSED', reason: cause.code ?? cause.message }, { cause })),
+      this.#fail(connectionClosed(cause.code ?? cause.message, { cause })),
     );
-    socket.on('close', () => this.#fail(new PrivvalError({ code: 'CONNECTION_CLOSED', reason: 'closed' })));
+    socket.on('close', () => this.#fail(connectionClosed('closed')));
     this.#events.onConnected();
     if (this.#ended) return;
     const hello = this.#layer.hello();
@@ -122,12 +113,12 @@ class SocketChannel implements NodeChannel {
     try {
       action();
     } catch (error) {
-      if (!(error instanceof PrivvalError)) throw error;
+      if (!isProblem(error, 'node')) throw error;
       this.#fail(error);
     }
   }
 
-  #fail(error: PrivvalError): void {
+  #fail(error: Problem): void {
     if (this.#ended) return;
     this.destroy();
     this.#events.onClosed(error);

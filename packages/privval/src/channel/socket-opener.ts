@@ -6,8 +6,8 @@
  */
 
 import { connect, type Socket } from 'node:net';
+import { Problem } from '@quorumsign/base';
 import { type DialDeps, type DialFailure, dial } from '@quorumsign/net/dial';
-import { PrivvalError } from '../errors.js';
 import type { NodeAddress } from './node-address.js';
 
 /**
@@ -19,7 +19,7 @@ const KEEPALIVE_MS = 5_000;
 export interface SocketEvents {
   connected(socket: Socket): void;
   /** Also comes after `connected`, if DNS says that the socket went to an old address. */
-  failed(error: PrivvalError): void;
+  failed(error: Problem): void;
 }
 
 export interface SocketOpener {
@@ -50,7 +50,10 @@ export function socketOpener(address: NodeAddress, timeoutMs: number, deps: Dial
         },
         failed: (failure) => events.failed(translate(failure, timeoutMs)),
         // A node on tcp:// proves no identity. So only its address says that it is the right one.
-        moved: () => events.failed(new PrivvalError({ code: 'DNS_CHANGED', host, address: last })),
+        moved: () =>
+          events.failed(
+            new Problem('DNS_CHANGED', `DNS says that ${host} has moved away from its last known address ${last}`),
+          ),
       }),
     served() {
       hasServed = true;
@@ -61,7 +64,9 @@ export function socketOpener(address: NodeAddress, timeoutMs: number, deps: Dial
 function openUnix(path: string, events: SocketEvents): () => void {
   const socket = connect({ path });
   const failed = (cause: NodeJS.ErrnoException): void =>
-    events.failed(new PrivvalError({ code: 'CONNECT_FAILED', reason: cause.code ?? cause.message }, { cause }));
+    events.failed(
+      new Problem('CONNECT_FAILED', `nothing accepts a connection (${cause.code ?? cause.message})`, { cause }),
+    );
   socket.on('error', failed);
   socket.once('connect', () => {
     socket.off('error', failed);
@@ -70,8 +75,9 @@ function openUnix(path: string, events: SocketEvents): () => void {
   return () => socket.destroy();
 }
 
-function translate({ code, reason, cause }: DialFailure, timeoutMs: number): PrivvalError {
-  if (code === 'CONNECT_TIMEOUT') return new PrivvalError({ code, timeoutMs });
-  if (code === 'CONNECT_FAILED') return new PrivvalError({ code, reason: cause?.code ?? reason }, { cause });
-  return new PrivvalError({ code, problem: reason }, { cause });
+function translate({ code, reason, cause }: DialFailure, timeoutMs: number): Problem {
+  if (code === 'CONNECT_TIMEOUT') return new Problem(code, `no answer within ${timeoutMs} ms`);
+  if (code === 'CONNECT_FAILED')
+    return new Problem(code, `nothing accepts a connection (${cause?.code ?? reason})`, { cause });
+  return new Problem(code, reason, { cause });
 }

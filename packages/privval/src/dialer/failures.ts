@@ -1,9 +1,9 @@
 /**
  * Counts the failures of the connections with one node. Failures are grouped by what an operator
- * does about them. The codes of `errors.ts` say more. The last failure has both, cause and code.
+ * does about them. Their codes say more. The last failure has both, cause and code.
  */
 
-import type { PrivvalError, PrivvalErrorCode } from '../errors.js';
+import type { Problem, ProblemCode } from '@quorumsign/base';
 
 /**
  * - `dns`: the node's name gives no address that works.
@@ -23,7 +23,7 @@ export interface Failure {
   readonly ageMs: number;
 }
 
-const CAUSE_OF: Readonly<Record<PrivvalErrorCode, FailureCause>> = {
+const CAUSE_OF: Partial<Record<ProblemCode, FailureCause>> = {
   DNS_NOT_FOUND: 'dns',
   DNS_FAILED: 'dns',
   DNS_CHANGED: 'dns',
@@ -45,13 +45,6 @@ const CAUSE_OF: Readonly<Record<PrivvalErrorCode, FailureCause>> = {
   MESSAGE_TOO_LARGE: 'protocol',
   MESSAGE_MALFORMED: 'protocol',
   REQUEST_PIPELINED: 'protocol',
-  REPLY_TOO_LARGE: 'internal',
-  BACKEND_OUTCOME_INVALID: 'internal',
-  // Errors of the configuration. They come before there is a connection.
-  ADDRESS_INVALID: 'internal',
-  LISTEN_FAILED: 'internal',
-  TLS_FILES: 'internal',
-  OPTION_INVALID: 'internal',
 };
 
 export class Failures {
@@ -66,8 +59,8 @@ export class Failures {
   };
   #last: { readonly cause: FailureCause; readonly error: string; readonly atMs: number } | undefined;
 
-  add(error: PrivvalError, nowMs: number): void {
-    const cause = CAUSE_OF[error.code];
+  add(error: Problem, nowMs: number): void {
+    const cause = CAUSE_OF[error.code] ?? 'internal';
     this.#counts[cause]++;
     this.#last = { cause, error: error.message, atMs: nowMs };
   }

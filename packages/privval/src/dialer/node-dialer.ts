@@ -14,14 +14,14 @@
  * ends, its request is withdrawn. Each state is logged once, not each try.
  */
 
-import { type Clock, type Logger, Throttle } from '@quorumsign/base';
+import { type Clock, errnoOf, type Logger, Problem, Throttle } from '@quorumsign/base';
 import type { NodeChannel, OpenChannel } from '../channel/node-channel.js';
-import { PrivvalError } from '../errors.js';
+import { REQUEST_BYTES_MAX } from '../messages/framing.js';
 import type { RelayNote } from '../messages/node-message.js';
 import { type MessageHandler, NodeSession } from '../requests/node-session.js';
 import { handleMessage, type RequestContext } from '../requests/request-handler.js';
 import type { SignerBackend } from '../signer-backend.js';
-import { type DialerTuning, REDIAL_MS_MAX } from './dialer-options.js';
+import { CONNECT_TIMEOUT_MS, DEFAULT_TUNING, type DialerTuning, REDIAL_MS_MAX, SILENT_MS } from './dialer-options.js';
 import { type Failure, type FailureCause, Failures } from './failures.js';
 
 /** A connection that served this long was healthy. Later problems are logged again. */
@@ -57,8 +57,6 @@ export interface DialerStatus {
    * it.
    */
   readonly inUseForMs: number | undefined;
-  /** Time since the last request or ping. Undefined before the first. */
-  readonly lastRequestAgeMs: number | undefined;
   /** Number of requests and pings so far. */
   readonly requests: number;
   /** Number of connections so far. */
@@ -78,15 +76,15 @@ export interface NodeDialerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   /** This signer's id, if the address pins the other end. Only such a one may admit by id, or be a relay. */
-  readonly ownIdentity?: string;
+  readonly ownIdentity?: string | undefined;
   /** Called after every change of state, with the new status. */
-  readonly onStateChange?: (status: DialerStatus) => void;
+  readonly onStateChange?: ((status: DialerStatus) => void) | undefined;
 }
 
 export class NodeDialer {
   readonly #address: string;
   readonly #chainId: string;
-  readonly #tuning: DialerTuning;
+  readonly #tuning: Required<DialerTuning>;
   readonly #deps: NodeDialerDeps;
   readonly #logFields: Readonly<Record<string, string>>;
   readonly #throttle: Throttle;
@@ -102,16 +100,15 @@ export class NodeDialer {
   #connectedAtMs: number | undefined;
   #securedAtMs: number | undefined;
   #inUseSinceMs: number | undefined;
-  #lastRequestAtMs: number | undefined;
   #relay: DialerStatus['relay'];
   #requests = 0;
   #connections = 0;
   readonly #failures = new Failures();
 
-  constructor(options: { address: string; chainId: string; tuning: DialerTuning }, deps: NodeDialerDeps) {
+  constructor(options: { address: string; chainId: string } & Partial<DialerTuning>, deps: NodeDialerDeps) {
     this.#address = options.address;
     this.#chainId = options.chainId;
-    this.#tuning = options.tuning;
+    this.#tuning = { ...DEFAULT_TUNING, ...options };
     this.#deps = deps;
     this.#logFields = { node: options.address, chainId: options.chainId };
     this.#throttle = new Throttle(() => deps.clock.nowMs(), ONCE);
@@ -162,7 +159,6 @@ export class NodeDialer {
       state: this.#state,
       connected: this.#state === 'standby' || this.#state === 'serving',
       inUseForMs: this.#age(this.#inUseSinceMs),
-      lastRequestAgeMs: this.#age(this.#lastRequestAtMs),
       requests: this.#requests,
       connections: this.#connections,
       failures: this.#failures.counts(),
@@ -172,14 +168,17 @@ export class NodeDialer {
   }
 
   #dial(): void {
-    const { connectTimeoutMs, handshakeTimeoutMs } = this.#tuning;
+    const { handshakeTimeoutMs } = this.#tuning;
     this.#fruitlessDials += 1;
     const channel = this.#deps.openChannel({
       onConnected: () => this.#onConnected(),
       onFirstByte: () =>
         this.#deadline(
           handshakeTimeoutMs,
-          new PrivvalError({ code: 'HANDSHAKE_TIMEOUT', timeoutMs: handshakeTimeoutMs }),
+          new Problem(
+            'HANDSHAKE_TIMEOUT',
+            `the node began a handshake and did not finish it within ${handshakeTimeoutMs} ms`,
+          ),
         ),
       onSecured: () => this.#onSecured(channel),
       onBytes: (bytes) => this.#session?.receive(bytes),
@@ -187,7 +186,7 @@ export class NodeDialer {
     });
     this.#channel = channel;
     if (channel.limitsConnect !== true && this.#connectedAtMs === undefined)
-      this.#deadline(connectTimeoutMs, new PrivvalError({ code: 'CONNECT_TIMEOUT', timeoutMs: connectTimeoutMs }));
+      this.#deadline(CONNECT_TIMEOUT_MS, new Problem('CONNECT_TIMEOUT', `no answer within ${CONNECT_TIMEOUT_MS} ms`));
     this.#enter('dialing');
   }
 
@@ -203,13 +202,13 @@ export class NodeDialer {
     this.#clearTimer();
     this.#securedAtMs = this.#deps.clock.nowMs();
     const { backend, clock } = this.#deps;
-    const { signExtensions, rawMessages, secondExtension, requestBytesMax, silentMs } = this.#tuning;
+    const { signExtensions, rawMessages, secondExtension } = this.#tuning;
     const onRelayNote = (note: RelayNote): void => {
       if (this.#deps.ownIdentity !== undefined) this.#relay = note;
     };
     const settings = { chainId: this.#chainId, signExtensions, rawMessages, secondExtension, onRelayNote };
     this.#session = new NodeSession(
-      { requestBytesMax, silentMs },
+      { requestBytesMax: REQUEST_BYTES_MAX, silentMs: SILENT_MS },
       {
         channel,
         clock,
@@ -226,7 +225,6 @@ export class NodeDialer {
 
   #onRequest(): void {
     this.#requests += 1;
-    this.#lastRequestAtMs = this.#deps.clock.nowMs();
     this.#fruitlessDials = 0;
     if (this.#inUseSinceMs !== undefined) {
       // The dialer does not write "serving the node" again for a second connection. So the log may
@@ -235,7 +233,7 @@ export class NodeDialer {
       if (!this.#logEndsBadly || this.#msSince(this.#securedAtMs) < WELL_AFTER_MS) return;
       this.#throttle.reset();
     }
-    this.#inUseSinceMs ??= this.#lastRequestAtMs;
+    this.#inUseSinceMs ??= this.#deps.clock.nowMs();
     this.#logOnce('info', { label: 'serving', message: 'serving the node' });
   }
 
@@ -247,7 +245,7 @@ export class NodeDialer {
   }
 
   /** The connection failed or was lost. Logs that, and dials again. */
-  #lose(cause: PrivvalError): void {
+  #lose(cause: Problem): void {
     const state = this.#state;
     const error = this.#explain(cause);
     const isWell = this.#msSince(this.#securedAtMs) >= WELL_AFTER_MS;
@@ -260,7 +258,8 @@ export class NodeDialer {
     const whom = this.#relay === undefined ? 'node' : 'relay';
     const message = state === 'dialing' ? `cannot reach the ${whom}` : `lost the connection to the ${whom}`;
     const fields = { code: error.code, reason: error.message, cause: error.cause };
-    this.#logOnce(level, { label: `${state}:${error.code}:${errnoOf(error.cause)}`, message, fields });
+    // If ENOENT becomes EACCES, the operator has to fix something else. So that is logged too.
+    this.#logOnce(level, { label: `${state}:${error.code}:${errnoOf(error.cause) ?? ''}`, message, fields });
     const { redialMs } = this.#tuning;
     if (error.code === 'OTHER_CHAIN') this.#backOff(OTHER_CHAIN_REDIAL_MS);
     else if (this.#relay !== undefined && this.#fruitlessDials < RELAY_REDIAL.dials)
@@ -269,11 +268,15 @@ export class NodeDialer {
   }
 
   /** If the node pins its signer and closes right after the handshake, it pins another signer. */
-  #explain(error: PrivvalError): PrivvalError {
+  #explain(error: Problem): Problem {
     const { ownIdentity } = this.#deps;
     const refused = error.code === 'CONNECTION_CLOSED' && this.#state === 'serving' && this.#inUseSinceMs === undefined;
     if (ownIdentity === undefined || !refused || this.#msSince(this.#securedAtMs) >= REFUSED_WITHIN_MS) return error;
-    return new PrivvalError({ code: 'SIGNER_NOT_PINNED', own: ownIdentity }, { cause: error });
+    return new Problem(
+      'SIGNER_NOT_PINNED',
+      `the node closed the connection right after a good handshake; its priv_validator_laddr probably pins another signer than ours, ${ownIdentity}`,
+      { cause: error },
+    );
   }
 
   #backOff(delayMs: number): void {
@@ -284,7 +287,7 @@ export class NodeDialer {
     this.#enter('backoff');
   }
 
-  #deadline(timeoutMs: number, error: PrivvalError): void {
+  #deadline(timeoutMs: number, error: Problem): void {
     this.#clearTimer();
     this.#cancelTimer = this.#deps.clock.setTimer(timeoutMs, () => this.#lose(error));
   }
@@ -328,9 +331,4 @@ export class NodeDialer {
 
 function handlerOf(context: RequestContext): MessageHandler {
   return (bytes, signal) => handleMessage(bytes, context, signal);
-}
-
-/** If ENOENT becomes EACCES, the operator has to fix something else. So that is logged too. */
-function errnoOf(cause: unknown): string {
-  return cause instanceof Error && 'code' in cause ? String(cause.code) : '';
 }

@@ -5,26 +5,19 @@
  */
 
 import { type ServerUnaryCall, type ServerWritableStream, type ServiceDefinition, status } from '@grpc/grpc-js';
+import { bytesMethod } from '@quorumsign/net/grpc-guard';
 
 /** HealthCheckResponse.ServingStatus. */
 const SERVING = 1;
 const NOT_SERVING = 2;
 const SERVICES = ['', 'tendermint.privval.PrivValidatorAPI', 'grpc.health.v1.Health'];
 /** Largest number of open watches. */
-export const WATCHES_MAX = 16;
+const WATCHES_MAX = 16;
 
-const passThrough = (bytes: Buffer): Buffer => bytes;
-const method = (name: string, responseStream: boolean) => ({
-  path: `/grpc.health.v1.Health/${name}`,
-  requestStream: false,
-  responseStream,
-  requestSerialize: passThrough,
-  requestDeserialize: passThrough,
-  responseSerialize: passThrough,
-  responseDeserialize: passThrough,
-});
-
-export const HEALTH_SERVICE: ServiceDefinition = { Check: method('Check', false), Watch: method('Watch', true) };
+export const HEALTH_SERVICE: ServiceDefinition = {
+  Check: bytesMethod('/grpc.health.v1.Health/Check'),
+  Watch: bytesMethod('/grpc.health.v1.Health/Watch', { responseStream: true }),
+};
 
 type Watch = ServerWritableStream<Buffer, Buffer>;
 

@@ -11,6 +11,7 @@
  */
 
 import { constants } from 'node:crypto';
+import { once } from 'node:events';
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import {
   createServer as createTlsServer,
@@ -18,15 +19,12 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from 'node:tls';
-import type { Clock, Logger } from '@quorumsign/base';
-import { checkNodeCertificate, PkiError, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from '@quorumsign/net/pki';
+import { type HostPort, isProblem, Problem } from '@quorumsign/base';
+import { checkNodeCertificate, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from '@quorumsign/net/pki';
 import { ConnectionPlaces, peerKey } from '@quorumsign/net/port-guard';
-import { PrivvalError } from '../errors.js';
-import { formatGrpcListen, type ListenAddress } from './listen-address.js';
-import type { NodeServerTls } from './node-server.js';
-import { Refusals } from './refusals.js';
-import { tlsFailureReason } from './tls-failure.js';
-import type { LoadedTls } from './tls-files.js';
+import { formatGrpcListen } from '../channel/node-address.js';
+import { Refusals, tlsFailureReason } from './refusals.js';
+import type { LoadedTls, NodeServerDeps, NodeServerTls } from './tls-files.js';
 
 /**
  * Largest number of open sockets, including those in a handshake. If one more arrives, a stranger's
@@ -47,10 +45,7 @@ const HTTP2_PREFACE = Buffer.from('PRI * HTTP/2.0');
 const NO_CERTIFICATE =
   "no client certificate; tls.mode is mutual. The node has none, or keeps it back because it does not lead to tls.clientCa. Run quorumsign certs check with the node's client-certificate-file";
 
-export interface NodeListenerDeps {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly date: () => Date;
+export interface NodeListenerDeps extends NodeServerDeps {
   /** Takes an admitted connection. From then on it must be pinged every `keepaliveMs`. */
   readonly admit: (socket: Socket) => void;
   readonly keepaliveMs: number;
@@ -58,7 +53,7 @@ export interface NodeListenerDeps {
 
 export class NodeListener {
   readonly refusals: Refusals;
-  readonly #listen: ListenAddress;
+  readonly #listen: HostPort;
   readonly #tls: NodeServerTls;
   readonly #deps: NodeListenerDeps;
   readonly #server: Server | TlsServer;
@@ -67,7 +62,7 @@ export class NodeListener {
   #turnAway = { left: 0, untilMs: 0 };
 
   /** @param loaded - undefined for mode `none`, and only then */
-  constructor(listen: ListenAddress, tls: NodeServerTls, loaded: LoadedTls | undefined, deps: NodeListenerDeps) {
+  constructor(listen: HostPort, tls: NodeServerTls, loaded: LoadedTls | undefined, deps: NodeListenerDeps) {
     this.#listen = listen;
     this.#tls = tls;
     this.#deps = deps;
@@ -83,22 +78,15 @@ export class NodeListener {
     return this.#admitted.size;
   }
 
-  /** @throws PrivvalError `LISTEN_FAILED` */
-  start(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const failed = (cause: NodeJS.ErrnoException): void => {
-        const address = formatGrpcListen(this.#listen);
-        reject(new PrivvalError({ code: 'LISTEN_FAILED', address, reason: cause.code ?? cause.message }, { cause }));
-      };
-      this.#server.once('error', failed);
-      this.#server.listen({ host: this.#listen.host, port: this.#listen.port }, () => {
-        this.#server.off('error', failed);
-        this.#server.on('error', (error) =>
-          this.#deps.logger.error({ reason: error.message }, 'server for nodes failed'),
-        );
-        resolve();
-      });
+  /** @throws Problem `LISTEN_FAILED` */
+  async start(): Promise<void> {
+    this.#server.listen({ host: this.#listen.host, port: this.#listen.port });
+    await once(this.#server, 'listening').catch((cause: NodeJS.ErrnoException) => {
+      const failed = `cannot listen on ${formatGrpcListen(this.#listen)} (${cause.code ?? cause.message})`;
+      const next = 'check that the address is on this machine and not in use';
+      throw new Problem('LISTEN_FAILED', `${failed}; ${next}`, { cause });
     });
+    this.#server.on('error', (error) => this.#deps.logger.error({ reason: error.message }, 'server for nodes failed'));
   }
 
   /** The actual address. While the server does not listen, the configured one. */
@@ -218,7 +206,7 @@ export class NodeListener {
           now: this.#deps.date(),
         });
       } catch (error) {
-        if (error instanceof PkiError) return error.message;
+        if (isProblem(error, 'certificate')) return error.message;
         throw error;
       }
     }

@@ -9,8 +9,8 @@
 
 import { constants, type Http2Session, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { Clock } from '@quorumsign/base';
-import { DEFAULT_REQUEST_BYTES_MAX } from '../dialer/dialer-options.js';
-import { PrivvalError } from '../errors.js';
+import { REQUEST_BYTES_MAX } from '../messages/framing.js';
+import { tooLarge } from '../problems.js';
 
 /** The budget has room for this many of the largest requests: every sentry may send its proposal. */
 export const LARGEST_REQUESTS_MAX = 8;
@@ -30,10 +30,9 @@ const PREFIX_BYTES = 5;
 /** Many times what it takes to unpack the largest request. */
 const UNPACK_MS = 1000;
 /** With HTTP/2's default window of 64 KiB, the largest proposal would take 64 round trips. */
-const WINDOW_BYTES = DEFAULT_REQUEST_BYTES_MAX + PREFIX_BYTES;
+const WINDOW_BYTES = REQUEST_BYTES_MAX + PREFIX_BYTES;
 
 export class RequestBudget {
-  readonly #requestBytesMax: number;
   readonly #refuse: (from: string, reason: string) => void;
   /** The large calls, the oldest first, with the memory that each takes. */
   readonly #large = new Map<ServerHttp2Stream, number>();
@@ -43,9 +42,8 @@ export class RequestBudget {
   readonly #clock: Pick<Clock, 'nowMs'>;
   #totalBytes = 0;
 
-  constructor(requestBytesMax: number, clock: Pick<Clock, 'nowMs'>, refuse: (from: string, reason: string) => void) {
+  constructor(clock: Pick<Clock, 'nowMs'>, refuse: (from: string, reason: string) => void) {
     this.#clock = clock;
-    this.#requestBytesMax = requestBytesMax;
     this.#refuse = refuse;
   }
 
@@ -130,16 +128,15 @@ export class RequestBudget {
 
   /** gRPC refuses the call by itself, but tells only the node. */
   #checkLength(stream: ServerHttp2Stream, foundBytes: number): void {
-    const limitBytes = this.#requestBytesMax;
-    if (limitBytes < 0 || foundBytes <= limitBytes) return;
-    this.#refuse(addressOf(stream), new PrivvalError({ code: 'MESSAGE_TOO_LARGE', foundBytes, limitBytes }).message);
+    if (foundBytes > REQUEST_BYTES_MAX)
+      this.#refuse(addressOf(stream), tooLarge(foundBytes, REQUEST_BYTES_MAX).message);
   }
 
   #charge(stream: ServerHttp2Stream, bytes: number): void {
     this.#totalBytes += bytes - (this.#large.get(stream) ?? 0);
     this.#large.set(stream, bytes);
     for (const oldest of this.#large.keys()) {
-      if (this.#totalBytes <= LARGEST_REQUESTS_MAX * Math.max(this.#requestBytesMax, DEFAULT_REQUEST_BYTES_MAX)) return;
+      if (this.#totalBytes <= LARGEST_REQUESTS_MAX * REQUEST_BYTES_MAX) return;
       this.#release(oldest);
       this.#turnAway(oldest, 'too many large requests at once; check who can reach this port');
     }

@@ -8,16 +8,38 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { asUtf8, type Clock, type Logger, readInput } from '@quorumsign/base';
-import { checkKeyPermissions, checkNodeServerFiles, PkiError } from '@quorumsign/net/pki';
-import { PrivvalError } from '../errors.js';
-import type { NodeServerTls } from './node-server.js';
+import { asUtf8, type Clock, type Logger, messageOf, Problem, readInput } from '@quorumsign/base';
+import { type AllowedNodes, checkKeyPermissions, checkNodeServerFiles } from '@quorumsign/net/pki';
 
 const LOOK_MS = 1000;
 /** Far larger than any chain of certificates. */
 const FILE_BYTES_MAX = 1024 * 1024;
 /** The warning that a certificate expires soon is repeated after this time. */
 const WARN_AGAIN_MS = 86_400_000;
+
+/**
+ * TLS 1.3 only. The files are PEM. The server reads them again when they change, and live
+ * connections stay.
+ */
+export type NodeServerTls =
+  /**
+   * Plain text: anyone who can reach the port gets signatures. The server logs a warning at start,
+   * unless the address is a loopback one.
+   */
+  | { readonly mode: 'none' }
+  /** The node checks the signer's certificate. */
+  | { readonly mode: 'one-way'; readonly certificateFile: string; readonly keyFile: string }
+  /**
+   * The signer checks the node too. The node's certificate must come from the CA in `clientCaFile`.
+   * If `allowed` is given, it must match that as well.
+   */
+  | {
+      readonly mode: 'mutual';
+      readonly certificateFile: string;
+      readonly keyFile: string;
+      readonly clientCaFile: string;
+      readonly allowed?: AllowedNodes;
+    };
 
 export type SecuredTls = Exclude<NodeServerTls, { mode: 'none' }>;
 
@@ -29,33 +51,34 @@ export interface LoadedTls {
   readonly notAfter: Date;
 }
 
-export interface TlsFilesDeps {
+export interface NodeServerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
+  /** The wall clock, for certificates. */
   readonly date: () => Date;
 }
 
 export class TlsFiles {
   readonly #tls: SecuredTls;
-  readonly #deps: TlsFilesDeps;
+  readonly #deps: NodeServerDeps;
   #stamp = '';
   #said = '';
   #checkedMs = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | undefined;
   #stopped = false;
 
-  constructor(tls: SecuredTls, deps: TlsFilesDeps) {
+  constructor(tls: SecuredTls, deps: NodeServerDeps) {
     this.#tls = tls;
     this.#deps = deps;
   }
 
-  /** @throws PrivvalError `TLS_FILES` */
+  /** @throws Problem `TLS_FILES` */
   async load(): Promise<LoadedTls> {
     this.#stamp = await this.#stampNow();
     try {
       return await this.#read();
     } catch (cause) {
-      throw new PrivvalError({ code: 'TLS_FILES', problem: messageOf(cause) }, { cause });
+      throw new Problem('TLS_FILES', messageOf(cause), { cause });
     }
   }
 
@@ -141,9 +164,4 @@ async function readText(file: string): Promise<string> {
   const bytes = await readInput(file, FILE_BYTES_MAX);
   if (bytes.length > FILE_BYTES_MAX) throw new Error(`${file}: expected at most ${FILE_BYTES_MAX} bytes, found more`);
   return asUtf8(bytes).toString('utf8');
-}
-
-function messageOf(error: unknown): string {
-  if (error instanceof PkiError) return error.message;
-  return error instanceof Error ? error.message : String(error);
 }

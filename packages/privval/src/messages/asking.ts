@@ -18,7 +18,7 @@ export function encodeRelayPing(relay: RelayNote): Uint8Array {
 /**
  * Decodes a signer's reply. It checks no signature and no length.
  *
- * @throws PrivvalError `MESSAGE_MALFORMED`
+ * @throws Problem `MESSAGE_MALFORMED`
  */
 export function decodeReply(bytes: Uint8Array): NodeReply {
   const { sum } = decodeChecked(bytes);

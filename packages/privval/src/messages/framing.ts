@@ -7,15 +7,20 @@
  * one chunk.
  */
 
-import { PrivvalError } from '../errors.js';
+import { malformedMessage, tooLarge } from '../problems.js';
 
+/**
+ * A proposal of Sei holds the hash of each transaction, the last commit, evidence and the header.
+ * Sei's nodes pass on consensus messages of up to 4 MiB (`maxMsgSize` of its consensus reactor).
+ */
+export const REQUEST_BYTES_MAX = 4 * 1024 * 1024 + 16 * 1024;
 /** A length of 2^28 or more needs five bytes. No limit here comes near it. */
 const PREFIX_BYTES_MAX = 4;
 const EMPTY = new Uint8Array(0);
 
-/** Prefixes a message with its length. */
-export function encodeDelimited(message: Uint8Array): Uint8Array {
-  const prefix: number[] = [];
+/** Prefixes a message with its length. With a `tag` before that, the result is a field of protobuf. */
+export function encodeDelimited(message: Uint8Array, tag?: number): Uint8Array {
+  const prefix: number[] = tag === undefined ? [] : [tag];
   let rest = message.length;
   while (rest >= 0x80) {
     prefix.push((rest & 0x7f) | 0x80);
@@ -72,16 +77,14 @@ export class DelimitedReader {
   /**
    * The next message, without its prefix, or undefined if more bytes are needed.
    *
-   * @throws PrivvalError `MESSAGE_TOO_LARGE`, `MESSAGE_MALFORMED` (a prefix padded with zeros or
+   * @throws Problem `MESSAGE_TOO_LARGE`, `MESSAGE_MALFORMED` (a prefix padded with zeros or
    *   over 4 bytes)
    */
   next(): Uint8Array | undefined {
     const prefix = this.#peekPrefix();
     if (prefix === undefined) return undefined;
     const { length, prefixBytes } = prefix;
-    if (length > this.#messageBytesMax) {
-      throw new PrivvalError({ code: 'MESSAGE_TOO_LARGE', foundBytes: length, limitBytes: this.#messageBytesMax });
-    }
+    if (length > this.#messageBytesMax) throw tooLarge(length, this.#messageBytesMax);
     const all = this.#unread;
     const end = prefixBytes + length;
     if (all.length < end) return undefined;
@@ -95,19 +98,15 @@ export class DelimitedReader {
     let length = 0;
     let prefixBytes = 0;
     for (const byte of this.#unread) {
-      if (prefixBytes === PREFIX_BYTES_MAX) throw badPrefix('a length prefix over 4 bytes');
+      if (prefixBytes === PREFIX_BYTES_MAX) throw malformedMessage(0, 'a length prefix over 4 bytes');
       length |= (byte & 0x7f) << (7 * prefixBytes);
       prefixBytes += 1;
       if (byte < 0x80) {
         // Go writes the shortest form. A longer one means that the stream is out of step.
-        if (byte === 0 && prefixBytes > 1) throw badPrefix('a padded length prefix');
+        if (byte === 0 && prefixBytes > 1) throw malformedMessage(0, 'a padded length prefix');
         return { length, prefixBytes };
       }
     }
     return undefined;
   }
-}
-
-function badPrefix(problem: string): PrivvalError {
-  return new PrivvalError({ code: 'MESSAGE_MALFORMED', offset: 0, problem });
 }

@@ -9,8 +9,8 @@
  * verification. Block ids and part set headers are written even when empty, as nodes do.
  */
 
+import { Problem } from '@quorumsign/base';
 import type { BlockId } from '@quorumsign/sign-state';
-import { PrivvalError } from '../errors.js';
 import { Message, type RemoteSignerError, type BlockID as WireBlockId } from '../gen/privval/privval.js';
 import type { NodeReply, RefusableKind } from './node-message.js';
 
@@ -28,13 +28,13 @@ type Sum = NonNullable<Message['sum']>;
  * Encodes one reply.
  *
  * @returns the protobuf `Message` without length prefix, at most {@link REPLY_BYTES_MAX} bytes
- * @throws PrivvalError `REPLY_TOO_LARGE`. That would be a bug, because a request that would lead to
+ * @throws Problem `REPLY_TOO_LARGE`. That would be a bug, because a request that would lead to
  *   it is refused earlier
  */
 export function encodeReply(reply: NodeReply): Uint8Array {
   const bytes = Message.encode({ sum: toSum(reply) }).finish();
   if (bytes.length > REPLY_BYTES_MAX) {
-    throw new PrivvalError({ code: 'REPLY_TOO_LARGE', foundBytes: bytes.length, limitBytes: REPLY_BYTES_MAX });
+    throw new Problem('REPLY_TOO_LARGE', `a reply of ${bytes.length} bytes, nodes read at most ${REPLY_BYTES_MAX}`);
   }
   return bytes;
 }

@@ -7,7 +7,6 @@
  */
 
 import type { BlockId, Timestamp } from '@quorumsign/sign-state';
-import { PrivvalError } from '../errors.js';
 import {
   Message,
   type BlockID as WireBlockId,
@@ -15,6 +14,7 @@ import {
   type Timestamp as WireTimestamp,
   type Vote as WireVote,
 } from '../gen/privval/privval.js';
+import { malformedMessage } from '../problems.js';
 import { type NodeProposal, type NodeRequest, type NodeVote, RELAY_NOTES } from './node-message.js';
 import { assertMessageShape } from './wire-shape.js';
 
@@ -26,7 +26,7 @@ const EMPTY = new Uint8Array(0);
  * Decodes one request.
  *
  * @param bytes - the protobuf `Message`, without its length prefix
- * @throws PrivvalError `MESSAGE_MALFORMED`
+ * @throws Problem `MESSAGE_MALFORMED`
  */
 export function decodeRequest(bytes: Uint8Array): NodeRequest {
   const sum = decodeChecked(bytes).sum;
@@ -54,13 +54,13 @@ export function decodeRequest(bytes: Uint8Array): NodeRequest {
   }
 }
 
-/** @throws PrivvalError `MESSAGE_MALFORMED` */
+/** @throws Problem `MESSAGE_MALFORMED` */
 export function decodeChecked(bytes: Uint8Array): Message {
   assertMessageShape(bytes);
   try {
     return Message.decode(bytes);
   } catch (cause) {
-    throw new PrivvalError({ code: 'MESSAGE_MALFORMED', offset: 0, problem: 'a value out of range' }, { cause });
+    throw malformedMessage(0, 'a value out of range', { cause });
   }
 }
 

@@ -12,7 +12,7 @@
  * may occur only once, because no node writes one twice.
  */
 
-import { PrivvalError } from '../errors.js';
+import { malformedMessage } from '../problems.js';
 
 /** Maps a field number to its kind. An object is a nested message. */
 export interface MessageShape {
@@ -47,7 +47,7 @@ const PROPOSAL: MessageShape = {
 };
 
 /** The shape of `Message` in proto/privval/privval.proto. */
-export const MESSAGE_SHAPE: MessageShape = {
+const MESSAGE_SHAPE: MessageShape = {
   1: { 1: 'bytes' },
   2: { 1: { 1: 'bytes' }, 2: ERROR, 3: 'bytes', 4: 'bytes' },
   3: { 1: VOTE, 2: 'bytes', 3: 'varint' },
@@ -64,13 +64,13 @@ export const MESSAGE_SHAPE: MessageShape = {
  * Checks the structure of a message.
  *
  * @param bytes - the protobuf without its length prefix
- * @throws PrivvalError `MESSAGE_MALFORMED` with the offset of the first error
+ * @throws Problem `MESSAGE_MALFORMED` with the offset of the first error
  */
 export function assertMessageShape(bytes: Uint8Array): void {
   const members = checkMessage(bytes, 0, bytes.length, MESSAGE_SHAPE);
   // A oneof holds one member. If there were several, the last would win, and the meaning would
   // depend on their order.
-  if (members > 1) throw malformed(0, `${members} members of the oneof`);
+  if (members > 1) throw malformedMessage(0, `${members} members of the oneof`);
 }
 
 /** Returns how many known fields the message has. */
@@ -80,13 +80,14 @@ function checkMessage(bytes: Uint8Array, start: number, end: number, shape: Mess
   let at = start;
   while (at < end) {
     const tag = readVarint(bytes, at, end);
-    if (tag.value < 8 || tag.value > 0xffff_ffff) throw malformed(at, 'bad tag');
+    if (tag.value < 8 || tag.value > 0xffff_ffff) throw malformedMessage(at, 'bad tag');
     const field = Math.floor(tag.value / 8);
     const wireType = tag.value % 8;
     const kind = field < 32 ? shape[field] : undefined;
     if (kind !== undefined) {
-      if (wireType !== (kind === 'varint' ? 0 : 2)) throw malformed(at, `field ${field} has wire type ${wireType}`);
-      if ((seen & (1 << field)) !== 0) throw malformed(at, `field ${field} stands twice`);
+      if (wireType !== (kind === 'varint' ? 0 : 2))
+        throw malformedMessage(at, `field ${field} has wire type ${wireType}`);
+      if ((seen & (1 << field)) !== 0) throw malformedMessage(at, `field ${field} stands twice`);
       seen |= 1 << field;
       known += 1;
     }
@@ -111,12 +112,12 @@ function skipValue(bytes: Uint8Array, at: number, end: number, wireType: number)
     case 5:
       return { dataStart: at, dataEnd: within(at, 4, end) };
     default:
-      throw malformed(at, `wire type ${wireType}`);
+      throw malformedMessage(at, `wire type ${wireType}`);
   }
 }
 
 function within(at: number, length: number, end: number): number {
-  if (length > end - at) throw malformed(at, `${length} bytes wanted, ${end - at} left`);
+  if (length > end - at) throw malformedMessage(at, `${length} bytes wanted, ${end - at} left`);
   return at + length;
 }
 
@@ -129,14 +130,10 @@ function readVarint(bytes: Uint8Array, start: number, end: number): { value: num
   let scale = 1;
   for (let at = start; at < end; at++) {
     const byte = bytes[at] ?? 0;
-    if (at - start === 9 && byte > 1) throw malformed(start, 'varint over 64 bits');
+    if (at - start === 9 && byte > 1) throw malformedMessage(start, 'varint over 64 bits');
     value += (byte & 0x7f) * scale;
     if (byte < 0x80) return { value, next: at + 1 };
     scale *= 128;
   }
-  throw malformed(start, 'varint without an end');
-}
-
-function malformed(offset: number, problem: string): PrivvalError {
-  return new PrivvalError({ code: 'MESSAGE_MALFORMED', offset, problem });
+  throw malformedMessage(start, 'varint without an end');
 }

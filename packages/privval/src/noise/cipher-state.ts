@@ -5,7 +5,8 @@
  */
 
 import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { PrivvalError } from '../errors.js';
+import { Problem } from '@quorumsign/base';
+import { forgedFrame } from '../problems.js';
 
 export const TAG_BYTES = 16;
 /** 2^64 − 1 is reserved by the specification. */
@@ -27,9 +28,9 @@ export class CipherState {
     return Buffer.concat([cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]);
   }
 
-  /** @throws PrivvalError `FRAME_TAG_INVALID` */
+  /** @throws Problem `FRAME_TAG_INVALID` */
   decrypt(associated: Uint8Array, sealed: Uint8Array): Buffer {
-    if (sealed.length < TAG_BYTES) throw new PrivvalError({ code: 'FRAME_TAG_INVALID' });
+    if (sealed.length < TAG_BYTES) throw forgedFrame();
     const text = sealed.subarray(0, sealed.length - TAG_BYTES);
     const decipher = createDecipheriv('chacha20-poly1305', this.#key, this.#nextNonce(), { authTagLength: TAG_BYTES });
     decipher.setAAD(associated, { plaintextLength: text.length });
@@ -37,12 +38,12 @@ export class CipherState {
     try {
       return Buffer.concat([decipher.update(text), decipher.final()]);
     } catch (cause) {
-      throw new PrivvalError({ code: 'FRAME_TAG_INVALID' }, { cause });
+      throw forgedFrame({ cause });
     }
   }
 
   #nextNonce(): Buffer {
-    if (this.#counter > COUNTER_MAX) throw new PrivvalError({ code: 'FRAME_COUNTER_EXHAUSTED' });
+    if (this.#counter > COUNTER_MAX) throw new Problem('FRAME_COUNTER_EXHAUSTED', 'the frame counter is used up');
     this.#nonce.writeBigUInt64LE(this.#counter, 4);
     this.#counter++;
     return this.#nonce;

@@ -8,9 +8,10 @@
  *   -> s, se
  */
 
-import { createHash, diffieHellman, hkdfSync, type KeyObject } from 'node:crypto';
-import { PrivvalError } from '../errors.js';
-import { exportPublicKey, importPublicKey, importSecretKey, KEY_BYTES } from '../secret-connection/raw-keys.js';
+import { createHash, hkdfSync, type KeyObject } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
+import { malformedHandshake } from '../problems.js';
+import { exportPublicKey, importSecretKey, KEY_BYTES, sharedSecret } from '../secret-connection/raw-keys.js';
 import { CipherState, TAG_BYTES } from './cipher-state.js';
 
 const PROTOCOL = Buffer.from('Noise_XX_25519_ChaChaPoly_SHA256');
@@ -82,13 +83,13 @@ export class NoiseHandshake {
 
   /**
    * @returns the payload
-   * @throws PrivvalError `HANDSHAKE_MALFORMED`, `HANDSHAKE_LOW_ORDER_KEY`, `HANDSHAKE_REFLECTED`,
+   * @throws Problem `HANDSHAKE_MALFORMED`, `HANDSHAKE_LOW_ORDER_KEY`, `HANDSHAKE_REFLECTED`,
    *   `FRAME_TAG_INVALID`
    */
   read(message: Uint8Array): Buffer {
     let at = 0;
     const next = (length: number): Uint8Array => {
-      if (at + length > message.length) throw malformed(`a Noise message of at least ${at + length} bytes`);
+      if (at + length > message.length) throw malformedHandshake(`a Noise message of at least ${at + length} bytes`);
       at += length;
       return message.subarray(at - length, at);
     };
@@ -97,7 +98,7 @@ export class NoiseHandshake {
         this.#remote.e = Uint8Array.from(next(KEY_BYTES));
         this.#mixHash(this.#remote.e);
         if (Buffer.compare(this.#remote.e, exportPublicKey(this.#keys.e)) === 0) {
-          throw new PrivvalError({ code: 'HANDSHAKE_REFLECTED' });
+          throw new Problem('HANDSHAKE_REFLECTED', 'the peer sent our own ephemeral key back');
         }
       } else if (token === 's') {
         const length = this.#cipher === undefined ? KEY_BYTES : KEY_BYTES + TAG_BYTES;
@@ -133,7 +134,7 @@ export class NoiseHandshake {
     const [own, other] = this.#role === 'initiator' ? [first, second] : [second, first];
     const remote = this.#remote[other];
     if (remote === undefined) throw new Error('impossible: a key before it came');
-    const secret = agree(this.#keys[own], remote);
+    const secret = sharedSecret(this.#keys[own], remote);
     const [chainingKey, key] = this.#derive(secret);
     secret.fill(0);
     this.#chainingKey = chainingKey;
@@ -166,17 +167,4 @@ function take(secret: Uint8Array): KeyObject {
   const key = importSecretKey('x25519', secret);
   secret.fill(0);
   return key;
-}
-
-/** X25519. OpenSSL refuses points of low order, because their result would be all zeros. */
-function agree(privateKey: KeyObject, remote: Uint8Array): Buffer {
-  try {
-    return diffieHellman({ privateKey, publicKey: importPublicKey('x25519', remote) });
-  } catch (cause) {
-    throw new PrivvalError({ code: 'HANDSHAKE_LOW_ORDER_KEY' }, { cause });
-  }
-}
-
-function malformed(expected: string): PrivvalError {
-  return new PrivvalError({ code: 'HANDSHAKE_MALFORMED', expected });
 }

@@ -5,8 +5,9 @@
  */
 
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
-import { PrivvalError } from '../errors.js';
-import { exportPublicKey, importPublicKey } from '../secret-connection/raw-keys.js';
+import { Problem } from '@quorumsign/base';
+import { malformedHandshake } from '../problems.js';
+import { exportPublicKey, verifyEd25519 } from '../secret-connection/raw-keys.js';
 import { decodeIdentityKey, encodeIdentityKey, formatPeerId, type IdentityKey, multihashOf } from './peer-id.js';
 
 const DOMAIN = Buffer.from('noise-libp2p-static-key:');
@@ -27,29 +28,28 @@ export function encodeIdentityPayload(identityKey: KeyObject, staticPublic: Uint
  * identity must have signed the static key of this handshake.
  *
  * @param expected - multihash of the pinned peer id
- * @throws PrivvalError `HANDSHAKE_MALFORMED`, `PEER_IDENTITY_MISMATCH`,
+ * @throws Problem `HANDSHAKE_MALFORMED`, `PEER_IDENTITY_MISMATCH`,
  *   `HANDSHAKE_SIGNATURE_INVALID`, in this order
  */
 export function checkIdentityPayload(payload: Uint8Array, staticPublic: Uint8Array, expected: Uint8Array): void {
   const { key, signature } = decode(payload);
   const identity = decodeIdentityKey(key);
-  if (identity === undefined) throw malformed('an Ed25519 or secp256k1 identity');
+  if (identity === undefined) throw malformedHandshake('an Ed25519 or secp256k1 identity');
   const found = multihashOf(identity);
   if (Buffer.compare(found, expected) !== 0) {
-    throw new PrivvalError({
-      code: 'PEER_IDENTITY_MISMATCH',
-      expected: formatPeerId(expected),
-      found: formatPeerId(found),
-    });
+    throw new Problem(
+      'PEER_IDENTITY_MISMATCH',
+      `expected the identity ${formatPeerId(expected)}, found ${formatPeerId(found)}`,
+    );
   }
   if (!isSignedBy(identity, Buffer.concat([DOMAIN, staticPublic]), signature)) {
-    throw new PrivvalError({ code: 'HANDSHAKE_SIGNATURE_INVALID' });
+    throw new Problem('HANDSHAKE_SIGNATURE_INVALID', 'the peer did not prove its identity key');
   }
 }
 
 function isSignedBy(identity: IdentityKey, message: Uint8Array, signature: Uint8Array): boolean {
+  if (identity.kind === 'ed25519') return verifyEd25519(identity.key, message, signature);
   try {
-    if (identity.kind === 'ed25519') return verify(null, message, importPublicKey('ed25519', identity.key), signature);
     const key = createPublicKey({ key: Buffer.concat([SECP256K1_PREFIX, identity.key]), format: 'der', type: 'spki' });
     return verify('sha256', message, key, signature);
   } catch {
@@ -63,12 +63,12 @@ function decode(payload: Uint8Array): { readonly key: Uint8Array; readonly signa
     const tag = payload[at] ?? 0;
     const [length, start] = readLength(payload, at + 1);
     if ((tag & 7) !== 2 || fields.has(tag) || start + length > payload.length)
-      throw malformed('a libp2p identity payload');
+      throw malformedHandshake('a libp2p identity payload');
     fields.set(tag, payload.subarray(start, start + length));
     at = start + length;
   }
   const [key, signature] = [fields.get(TAG.key), fields.get(TAG.signature)];
-  if (key === undefined || signature === undefined) throw malformed('an identity key and its signature');
+  if (key === undefined || signature === undefined) throw malformedHandshake('an identity key and its signature');
   return { key, signature };
 }
 
@@ -77,14 +77,10 @@ function readLength(bytes: Uint8Array, at: number): [length: number, start: numb
   const first = bytes[at] ?? 0;
   if (first < 0x80) return [first, at + 1];
   const second = bytes[at + 1] ?? 0x80;
-  if (second >= 0x80 || second === 0) throw malformed('a libp2p identity payload');
+  if (second >= 0x80 || second === 0) throw malformedHandshake('a libp2p identity payload');
   return [(first & 0x7f) | (second << 7), at + 2];
 }
 
 function field(tag: number, content: Uint8Array): Buffer {
   return Buffer.concat([Buffer.of(tag, content.length), content]);
-}
-
-function malformed(expected: string): PrivvalError {
-  return new PrivvalError({ code: 'HANDSHAKE_MALFORMED', expected });
 }

@@ -8,15 +8,18 @@
  */
 
 import type { KeyObject } from 'node:crypto';
-import type { LayerOutput, SecurityLayer } from '../channel/security-layer.js';
-import { PrivvalError } from '../errors.js';
+import { isProblem } from '@quorumsign/base';
+import type { LayerOutput, SecurityLayer } from '../channel/node-channel.js';
+import { malformedHandshake } from '../problems.js';
 import { type CipherState, TAG_BYTES } from './cipher-state.js';
 import { NoiseHandshake } from './handshake.js';
 import { checkIdentityPayload, encodeIdentityPayload } from './identity-payload.js';
-import { frameMessage, MESSAGE_BYTES_MAX, MessageReader } from './message-reader.js';
 
+/** On the stream, a message has two bytes of length, big-endian, then that many bytes. */
+const LENGTH_BYTES = 2;
+const MESSAGE_BYTES_MAX = 65_535;
 /** Largest amount of data in one transport message. */
-export const NOISE_DATA_BYTES_MAX = MESSAGE_BYTES_MAX - TAG_BYTES;
+const NOISE_DATA_BYTES_MAX = MESSAGE_BYTES_MAX - TAG_BYTES;
 const NOTHING = Buffer.alloc(0);
 
 export interface NoiseConnectionOptions {
@@ -81,8 +84,8 @@ export class NoiseConnection implements SecurityLayer {
     } catch (cause) {
       // Anything other than libp2p Noise fails to authenticate. Often another service listens
       // there.
-      if (!(cause instanceof PrivvalError) || cause.code !== 'FRAME_TAG_INVALID') throw cause;
-      throw new PrivvalError({ code: 'HANDSHAKE_MALFORMED', expected: 'a libp2p Noise handshake' }, { cause });
+      if (!isProblem(cause, 'FRAME_TAG_INVALID')) throw cause;
+      throw malformedHandshake('a libp2p Noise handshake', { cause });
     }
     const { remoteStatic } = this.#handshake;
     if (remoteStatic === undefined) throw new Error('impossible: message 2 without a static key');
@@ -92,4 +95,30 @@ export class NoiseConnection implements SecurityLayer {
     this.#ciphers = this.#handshake.split();
     return last;
   }
+}
+
+class MessageReader {
+  #pending: Buffer = Buffer.alloc(0);
+
+  push(chunk: Uint8Array): void {
+    this.#pending = this.#pending.length === 0 ? Buffer.from(chunk) : Buffer.concat([this.#pending, chunk]);
+  }
+
+  /** The next whole message, or undefined. */
+  next(): Buffer | undefined {
+    if (this.#pending.length < LENGTH_BYTES) return undefined;
+    const end = LENGTH_BYTES + this.#pending.readUInt16BE(0);
+    if (this.#pending.length < end) return undefined;
+    const message = this.#pending.subarray(LENGTH_BYTES, end);
+    this.#pending = this.#pending.subarray(end);
+    return message;
+  }
+}
+
+/** @param message - at most 65535 bytes */
+export function frameMessage(message: Uint8Array): Buffer {
+  const framed = Buffer.allocUnsafe(LENGTH_BYTES + message.length);
+  framed.writeUInt16BE(message.length, 0);
+  framed.set(message, LENGTH_BYTES);
+  return framed;
 }

@@ -5,8 +5,8 @@
  */
 
 import { createHash } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { base32nopad, base58 } from '@scure/base';
-import { PrivvalError } from '../errors.js';
 import { exportPublicKey, importSecretKey } from '../secret-connection/raw-keys.js';
 
 /** A libp2p PublicKey: type, then data. */
@@ -16,7 +16,6 @@ export interface IdentityKey {
   readonly key: Uint8Array;
 }
 
-const INLINE_BYTES_MAX = 42;
 const KINDS = { ed25519: { type: 1, bytes: 32 }, secp256k1: { type: 2, bytes: 33 } } as const;
 /** CIDv1, codec libp2p-key. */
 const CID_PREFIX = Buffer.from('0172', 'hex');
@@ -37,11 +36,10 @@ export function decodeIdentityKey(bytes: Uint8Array): IdentityKey | undefined {
   return undefined;
 }
 
-/** The multihash of an identity. */
+/** The multihash of an identity. Keys of both kinds are short enough to stand in it. */
 export function multihashOf(identity: IdentityKey): Uint8Array {
   const encoded = encodeIdentityKey(identity);
-  if (encoded.length <= INLINE_BYTES_MAX) return Buffer.concat([Buffer.of(0, encoded.length), encoded]);
-  return Buffer.concat([Buffer.of(0x12, 32), createHash('sha256').update(encoded).digest()]);
+  return Buffer.concat([Buffer.of(0, encoded.length), encoded]);
 }
 
 /** As nodes print it: `12D3KooW…` for Ed25519, `16Uiu2…` for secp256k1. */
@@ -53,7 +51,7 @@ export function formatPeerId(multihash: Uint8Array): string {
  * Reads a peer id, in base58 or as a CIDv1 in base32.
  *
  * @returns its multihash, 34 to 44 bytes
- * @throws PrivvalError `ADDRESS_INVALID` naming the text as the address
+ * @throws Problem `ADDRESS_INVALID` naming the text as the address
  */
 export function parsePeerId(text: string): Uint8Array {
   const multihash = decodeText(text);
@@ -62,7 +60,10 @@ export function parsePeerId(text: string): Uint8Array {
   const inline = code === 0 && multihash !== undefined && decodeIdentityKey(multihash.subarray(2)) !== undefined;
   if (multihash === undefined || !whole || !(inline || (code === 0x12 && length === 32))) {
     const problem = 'expected a peer id, as quorumsign keys node-id prints it (12D3KooW…)';
-    throw new PrivvalError({ code: 'ADDRESS_INVALID', address: text.slice(0, 100), problem });
+    throw new Problem(
+      'ADDRESS_INVALID',
+      `node address ${JSON.stringify(text.slice(0, 100))}: ${problem}; use noise://PEERID@ip:port`,
+    );
   }
   return multihash;
 }

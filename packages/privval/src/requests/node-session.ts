@@ -9,10 +9,10 @@
  * the wrong question is worse than none.
  */
 
-import type { Clock } from '@quorumsign/base';
+import { type Clock, isProblem, Problem } from '@quorumsign/base';
 import type { NodeChannel } from '../channel/node-channel.js';
-import { PrivvalError } from '../errors.js';
 import { DelimitedReader, encodeDelimited } from '../messages/framing.js';
+import { brokenContract } from '../problems.js';
 import type { HandledMessage } from './request-handler.js';
 
 /**
@@ -43,7 +43,7 @@ export interface SessionEvents {
    */
   onGaveUp(reason: string): void;
   /** The session cannot go on. The caller ends the connection. */
-  onFailed(error: PrivvalError): void;
+  onFailed(error: Problem): void;
 }
 
 export class NodeSession {
@@ -136,14 +136,19 @@ export class NodeSession {
   #leaveSoon(found: string): void {
     this.#stopWatching();
     this.#cancelSilence = this.#clock.setTimer(LEAVE_MS, () => {
-      this.#fail(new PrivvalError({ code: 'OTHER_CHAIN', found }));
+      this.#fail(
+        new Problem(
+          'OTHER_CHAIN',
+          `the node asks for chain ${found}, and quorumsign.yaml has this node under another one`,
+        ),
+      );
     });
   }
 
   #checkUnread(): void {
     const limitBytes = this.#options.requestBytesMax + UNREAD_BYTES_MARGIN;
     if (this.#reader.bufferedBytes > limitBytes) {
-      this.#fail(new PrivvalError({ code: 'REQUEST_PIPELINED', limitBytes }));
+      this.#fail(new Problem('REQUEST_PIPELINED', `more than ${limitBytes} bytes came before the answer`));
     }
   }
 
@@ -156,7 +161,7 @@ export class NodeSession {
     if (silentMs === undefined) return;
     this.#stopWatching();
     this.#cancelSilence = this.#clock.setTimer(silentMs, () => {
-      this.#fail(new PrivvalError({ code: 'NODE_SILENT', silentMs }));
+      this.#fail(new Problem('NODE_SILENT', `no request or ping for ${silentMs} ms`));
     });
   }
 
@@ -169,15 +174,14 @@ export class NodeSession {
     this.#busy = false;
     if (this.#ended) return;
     this.end();
-    this.#events.onFailed(toPrivvalError(error));
+    this.#events.onFailed(asProblem(error));
   }
 }
 
 /**
- * An error that is not a `PrivvalError` is a bug. It ends this connection, and its cause is in the
+ * An error that is not a `Problem` is a bug. It ends this connection, and its cause is in the
  * log.
  */
-function toPrivvalError(error: unknown): PrivvalError {
-  if (error instanceof PrivvalError) return error;
-  return new PrivvalError({ code: 'BACKEND_OUTCOME_INVALID', problem: 'an unexpected error' }, { cause: error });
+function asProblem(error: unknown): Problem {
+  return isProblem(error, 'node') ? error : brokenContract('an unexpected error', { cause: error });
 }

@@ -12,10 +12,10 @@
  */
 
 import { encodeCelestiaRawBytes } from '@quorumsign/sign-state';
-import { PrivvalError } from '../errors.js';
 import type { NodeProposal, NodeReply, NodeRequest, NodeVote, RelayNote } from '../messages/node-message.js';
 import { encodeReply } from '../messages/reply-encoder.js';
 import { decodeRequest } from '../messages/request-decoder.js';
+import { brokenContract } from '../problems.js';
 import type { RawSignOutcome, RawSignRequest, SignerBackend, SignOutcome, SignRequest } from '../signer-backend.js';
 import { checkProposal, checkVote, type SignExtensions, voteKind } from './sign-checks.js';
 
@@ -60,7 +60,7 @@ export type HandledMessage =
  *
  * @param bytes - a privval `Message` without its length prefix
  * @param signal - aborts when the node has gone
- * @throws PrivvalError `MESSAGE_MALFORMED` for bytes that are not a message;
+ * @throws Problem `MESSAGE_MALFORMED` for bytes that are not a message;
  *   `BACKEND_OUTCOME_INVALID`, `REPLY_TOO_LARGE` for bugs of this signer. In each case the caller
  *   must end the connection, because it may be out of step
  */
@@ -170,12 +170,10 @@ async function requestRawSignature(
   try {
     outcome = await context.backend.signRaw(request, signal);
   } catch (cause) {
-    throw new PrivvalError({ code: 'BACKEND_OUTCOME_INVALID', problem: 'signRaw() rejected' }, { cause });
+    throw brokenContract('signRaw() rejected', { cause });
   }
-  if (outcome.kind === 'signed' && outcome.signature.length !== SIGNATURE_BYTES) {
-    const problem = `a signature of ${outcome.signature.length} bytes`;
-    throw new PrivvalError({ code: 'BACKEND_OUTCOME_INVALID', problem });
-  }
+  if (outcome.kind === 'signed' && outcome.signature.length !== SIGNATURE_BYTES)
+    throw brokenContract(`a signature of ${outcome.signature.length} bytes`);
   return outcome;
 }
 
@@ -204,7 +202,7 @@ async function requestSignature(
   try {
     outcome = await context.backend.sign(request, signal);
   } catch (cause) {
-    throw new PrivvalError({ code: 'BACKEND_OUTCOME_INVALID', problem: 'sign() rejected' }, { cause });
+    throw brokenContract('sign() rejected', { cause });
   }
   if (outcome.kind === 'signed') assertFits(outcome, request);
   return outcome;
@@ -215,20 +213,16 @@ async function requestSignature(
  * sent.
  */
 function assertFits(outcome: Extract<SignOutcome, { kind: 'signed' }>, request: SignRequest): void {
-  const problem = findMisfit(outcome, request);
-  if (problem !== undefined) throw new PrivvalError({ code: 'BACKEND_OUTCOME_INVALID', problem });
-}
-
-function findMisfit(outcome: Extract<SignOutcome, { kind: 'signed' }>, request: SignRequest): string | undefined {
   const { signature, extensionSignature } = outcome;
-  if (signature.length !== SIGNATURE_BYTES) return `a signature of ${signature.length} bytes`;
-  if (request.extensionSignBytes === undefined) {
-    return extensionSignature === undefined ? undefined : 'an extension signature that was not asked for';
+  const isWanted = request.extensionSignBytes !== undefined;
+  if (signature.length !== SIGNATURE_BYTES) throw brokenContract(`a signature of ${signature.length} bytes`);
+  if (extensionSignature === undefined) {
+    if (isWanted) throw brokenContract('no extension signature');
+    return;
   }
-  if (extensionSignature === undefined) return 'no extension signature';
-  return extensionSignature.length === SIGNATURE_BYTES
-    ? undefined
-    : `an extension signature of ${extensionSignature.length} bytes`;
+  if (!isWanted) throw brokenContract('an extension signature that was not asked for');
+  if (extensionSignature.length !== SIGNATURE_BYTES)
+    throw brokenContract(`an extension signature of ${extensionSignature.length} bytes`);
 }
 
 type SignRequestKind = 'sign-vote' | 'sign-proposal' | 'sign-bytes';

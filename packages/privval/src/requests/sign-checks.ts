@@ -13,7 +13,7 @@ import {
   encodeExtensionSignBytes,
   encodeProposalSignBytes,
   encodeVoteSignBytes,
-  SignBytesError,
+  SignStateError,
 } from '@quorumsign/sign-state';
 import type { NodeProposal, NodeVote } from '../messages/node-message.js';
 import type { SignRequest } from '../signer-backend.js';
@@ -113,7 +113,7 @@ function encodeOrRefuse(encode: () => SignRequest): CheckedRequest {
   try {
     return { kind: 'accepted', signRequest: encode() };
   } catch (error) {
-    if (error instanceof SignBytesError) return refused(error.message);
+    if (error instanceof SignStateError) return refused(error.message);
     throw error;
   }
 }

@@ -11,13 +11,14 @@
  */
 
 import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { PrivvalError } from '../errors.js';
+import { Problem } from '@quorumsign/base';
+import { forgedFrame } from '../problems.js';
 
-export const FRAME_DATA_BYTES_MAX = 1024;
+const FRAME_DATA_BYTES_MAX = 1024;
 const LENGTH_BYTES = 4;
 const PLAIN_FRAME_BYTES = LENGTH_BYTES + FRAME_DATA_BYTES_MAX;
 const TAG_BYTES = 16;
-export const SEALED_FRAME_BYTES = PLAIN_FRAME_BYTES + TAG_BYTES;
+const SEALED_FRAME_BYTES = PLAIN_FRAME_BYTES + TAG_BYTES;
 const ALGORITHM = 'chacha20-poly1305';
 const COUNTER_MAX = 2n ** 64n - 1n;
 
@@ -32,7 +33,7 @@ export class FrameSealer {
     this.#nonce = new FrameNonce(firstCounter);
   }
 
-  /** Cuts data into as few frames as possible. @throws PrivvalError `FRAME_COUNTER_EXHAUSTED` */
+  /** Cuts data into as few frames as possible. @throws Problem `FRAME_COUNTER_EXHAUSTED` */
   seal(data: Uint8Array): Uint8Array {
     const frames = Math.ceil(data.length / FRAME_DATA_BYTES_MAX);
     const out = Buffer.allocUnsafe(frames * SEALED_FRAME_BYTES);
@@ -69,7 +70,7 @@ export class FrameOpener {
   /**
    * Takes bytes of the stream and returns the data of all frames that are complete.
    *
-   * @throws PrivvalError `FRAME_TAG_INVALID`, `FRAME_LENGTH_INVALID`, `FRAME_COUNTER_EXHAUSTED`
+   * @throws Problem `FRAME_TAG_INVALID`, `FRAME_LENGTH_INVALID`, `FRAME_COUNTER_EXHAUSTED`
    */
   open(chunk: Uint8Array): Uint8Array[] {
     const bytes = this.#rest.length === 0 ? toBuffer(chunk) : Buffer.concat([this.#rest, chunk]);
@@ -91,11 +92,14 @@ export class FrameOpener {
     try {
       decipher.final();
     } catch (cause) {
-      throw new PrivvalError({ code: 'FRAME_TAG_INVALID' }, { cause });
+      throw forgedFrame({ cause });
     }
     const foundBytes = plain.readUInt32LE(0);
     if (foundBytes > FRAME_DATA_BYTES_MAX) {
-      throw new PrivvalError({ code: 'FRAME_LENGTH_INVALID', foundBytes, limitBytes: FRAME_DATA_BYTES_MAX });
+      throw new Problem(
+        'FRAME_LENGTH_INVALID',
+        `a frame claims ${foundBytes} bytes of data, expected at most ${FRAME_DATA_BYTES_MAX}`,
+      );
     }
     return plain.subarray(LENGTH_BYTES, LENGTH_BYTES + foundBytes);
   }
@@ -111,7 +115,7 @@ class FrameNonce {
   }
 
   next(): Buffer {
-    if (this.#counter > COUNTER_MAX) throw new PrivvalError({ code: 'FRAME_COUNTER_EXHAUSTED' });
+    if (this.#counter > COUNTER_MAX) throw new Problem('FRAME_COUNTER_EXHAUSTED', 'the frame counter is used up');
     this.#bytes.writeBigUInt64LE(this.#counter, 4);
     this.#counter += 1n;
     return this.#bytes;

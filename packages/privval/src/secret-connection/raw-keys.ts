@@ -5,10 +5,18 @@
  * a string could not be wiped. For these curves that is a fixed prefix and the 32 bytes (RFC 8410).
  */
 
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
+import {
+  createPrivateKey,
+  createPublicKey,
+  diffieHellman,
+  generateKeyPairSync,
+  type KeyObject,
+  verify,
+} from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 
 /** The last byte of each curve's object identifier 1.3.101.n (RFC 8410, section 3). */
-const OID_LAST = { x25519: 0x6e, ed25519: 0x70 } as const;
+const OID_LAST = { x25519: '6e', ed25519: '70' } as const;
 const JWK_CURVE = { x25519: 'X25519', ed25519: 'Ed25519' } as const;
 type Curve = keyof typeof OID_LAST;
 
@@ -20,7 +28,7 @@ export const KEY_BYTES = 32;
  */
 export function importSecretKey(curve: Curve, secret: Uint8Array): KeyObject {
   assertLength(secret);
-  const prefix = Buffer.from(`302e020100300506032b65${hexByte(OID_LAST[curve])}04220420`, 'hex');
+  const prefix = Buffer.from(`302e020100300506032b65${OID_LAST[curve]}04220420`, 'hex');
   const der = Buffer.concat([prefix, secret]);
   try {
     return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
@@ -66,10 +74,31 @@ export function ephemeralKey(secret: Uint8Array | undefined): EphemeralKey {
   return { secretKey: privateKey, publicKey: Buffer.from(publicKey.x, 'base64url') };
 }
 
-function assertLength(key: Uint8Array): void {
-  if (key.length !== KEY_BYTES) throw new RangeError(`expected a key of ${KEY_BYTES} bytes, found ${key.length}`);
+/**
+ * X25519. Every point of low order gives a result of zeros. OpenSSL already refuses it, and this
+ * function checks it again.
+ *
+ * @throws Problem `HANDSHAKE_LOW_ORDER_KEY`
+ */
+export function sharedSecret(privateKey: KeyObject, remotePublic: Uint8Array): Buffer {
+  try {
+    const secret = diffieHellman({ privateKey, publicKey: importPublicKey('x25519', remotePublic) });
+    if (secret.every((byte) => byte === 0)) throw new Error('the shared secret is zero');
+    return secret;
+  } catch (cause) {
+    throw new Problem('HANDSHAKE_LOW_ORDER_KEY', 'the peer sent an ephemeral key of low order', { cause });
+  }
 }
 
-function hexByte(value: number): string {
-  return value.toString(16).padStart(2, '0');
+/** OpenSSL may refuse to load a key that is not a point of the curve. That counts as a bad signature. */
+export function verifyEd25519(key: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+  try {
+    return verify(null, message, importPublicKey('ed25519', key), signature);
+  } catch {
+    return false;
+  }
+}
+
+function assertLength(key: Uint8Array): void {
+  if (key.length !== KEY_BYTES) throw new RangeError(`expected a key of ${KEY_BYTES} bytes, found ${key.length}`);
 }

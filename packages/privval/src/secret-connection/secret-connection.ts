@@ -13,13 +13,14 @@
  * canonical encoding. It refuses its own key if that comes back, and it refuses a key of low order.
  */
 
-import { diffieHellman, type KeyObject, sign, verify } from 'node:crypto';
-import type { LayerOutput, SecurityLayer } from '../channel/security-layer.js';
-import { PrivvalError } from '../errors.js';
+import { type KeyObject, sign } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
+import type { LayerOutput, SecurityLayer } from '../channel/node-channel.js';
 import { secretConnectionIdOfKey } from '../noise/peer-id.js';
+import { malformedHandshake } from '../problems.js';
 import { FrameOpener, FrameSealer } from './frames.js';
 import { deriveChallenge, deriveKeys } from './key-schedule.js';
-import { ephemeralKey, exportPublicKey, importPublicKey, KEY_BYTES } from './raw-keys.js';
+import { ephemeralKey, exportPublicKey, KEY_BYTES, sharedSecret, verifyEd25519 } from './raw-keys.js';
 
 /** Length 34, field 1, 32 bytes. */
 const EPHEMERAL_PREFIX = Buffer.from('220a20', 'hex');
@@ -116,8 +117,8 @@ export class SecretConnection implements SecurityLayer {
 
   #deriveAndSign(remotePublic: Uint8Array): { challenge: Uint8Array; send: Uint8Array } {
     const order = Buffer.compare(this.#ephemeralPublic, remotePublic);
-    if (order === 0) throw new PrivvalError({ code: 'HANDSHAKE_REFLECTED' });
-    const dhSecret = computeSecret(this.#ephemeralKey, remotePublic);
+    if (order === 0) throw new Problem('HANDSHAKE_REFLECTED', 'the peer sent our own ephemeral key back');
+    const dhSecret = sharedSecret(this.#ephemeralKey, remotePublic);
     const localIsLeast = order < 0;
     const lo = localIsLeast ? this.#ephemeralPublic : remotePublic;
     const hi = localIsLeast ? remotePublic : this.#ephemeralPublic;
@@ -144,10 +145,11 @@ export class SecretConnection implements SecurityLayer {
     if (this.#pending.length < AUTH_BYTES) return [];
     const peerKey = Uint8Array.from(this.#pending.subarray(AUTH_KEY_PREFIX.length, AUTH_SIGNATURE_AT));
     const signature = this.#pending.subarray(AUTH_SIGNATURE_AT + AUTH_SIGNATURE_PREFIX.length, AUTH_BYTES);
-    if (!verifyIdentity(peerKey, challenge, signature)) throw new PrivvalError({ code: 'HANDSHAKE_SIGNATURE_INVALID' });
+    if (!verifyEd25519(peerKey, challenge, signature))
+      throw new Problem('HANDSHAKE_SIGNATURE_INVALID', 'the peer did not prove its identity key');
     const found = secretConnectionIdOfKey(peerKey);
     if (this.#pinned !== undefined && this.#pinned !== found) {
-      throw new PrivvalError({ code: 'PEER_IDENTITY_MISMATCH', expected: this.#pinned, found });
+      throw new Problem('PEER_IDENTITY_MISMATCH', `expected the identity ${this.#pinned}, found ${found}`);
     }
     const rest = this.#pending.subarray(AUTH_BYTES);
     this.#pending = Buffer.alloc(0);
@@ -162,37 +164,10 @@ export class SecretConnection implements SecurityLayer {
   }
 }
 
-/**
- * X25519. Every point of low order gives a result of zeros. OpenSSL already refuses it, and this
- * function checks it again.
- */
-function computeSecret(privateKey: KeyObject, remotePublic: Uint8Array): Buffer {
-  let dhSecret: Buffer;
-  try {
-    dhSecret = diffieHellman({ privateKey, publicKey: importPublicKey('x25519', remotePublic) });
-  } catch (cause) {
-    throw new PrivvalError({ code: 'HANDSHAKE_LOW_ORDER_KEY' }, { cause });
-  }
-  if (dhSecret.every((byte) => byte === 0)) throw new PrivvalError({ code: 'HANDSHAKE_LOW_ORDER_KEY' });
-  return dhSecret;
-}
-
-/**
- * OpenSSL may refuse to load a key that is not a point of the curve. That counts as a bad
- * signature.
- */
-function verifyIdentity(peerKey: Uint8Array, challenge: Uint8Array, signature: Uint8Array): boolean {
-  try {
-    return verify(null, challenge, importPublicKey('ed25519', peerKey), signature);
-  } catch {
-    return false;
-  }
-}
-
 /** Refuses wrong bytes as soon as they come. It does not wait until the message is complete. */
 function assertPrefix(found: Uint8Array, prefix: Uint8Array, expected: string): void {
   const length = Math.min(found.length, prefix.length);
   if (Buffer.compare(found.subarray(0, length), prefix.subarray(0, length)) !== 0) {
-    throw new PrivvalError({ code: 'HANDSHAKE_MALFORMED', expected });
+    throw malformedHandshake(expected);
   }
 }

@@ -3,9 +3,9 @@
  * a real node's reader.
  */
 
+import { Problem } from '@quorumsign/base';
 import type { RequestFault } from './fault.js';
 import type { SlotConnection } from './signer-slot.js';
-import { TestNodeError } from './test-node-error.js';
 import { delimit, WireMessage } from './wire.js';
 
 /** Largest reply that nodes before v0.40 read. */
@@ -15,7 +15,7 @@ const REPLY_BYTES_MAX = 10_240;
  * Sends a message, or misbehaves instead, and reads the reply.
  *
  * @returns the reply without its length prefix
- * @throws TestNodeError, or the error of the connection. In both cases the connection cannot be
+ * @throws Problem `test-node`, or the error of the connection. In both cases the connection cannot be
  *   used again
  */
 export async function exchange(
@@ -29,7 +29,7 @@ export async function exchange(
   for (let scale = 1; ; scale *= 128) {
     const byte = (await connection.link.read(1, readTimeoutMs))[0] ?? 0;
     length += (byte & 0x7f) * scale;
-    if (length > REPLY_BYTES_MAX) throw new TestNodeError('REPLY_TOO_LARGE', `${length} bytes or more`);
+    if (length > REPLY_BYTES_MAX) throw new Problem('REPLY_TOO_LONG', `${length} bytes or more`);
     if (byte < 0x80) return connection.link.read(length, readTimeoutMs);
   }
 }
@@ -37,14 +37,14 @@ export async function exchange(
 /**
  * The one message in a reply.
  *
- * @throws TestNodeError `REPLY_MALFORMED` if the reply is of another type
+ * @throws Problem `REPLY_MALFORMED` if the reply is of another type
  */
 export function expectBody(reply: Uint8Array, field: number): WireMessage {
   const message = new WireMessage(reply);
   const body = message.message(field);
   if (body === undefined || message.fields.length !== 1) {
     const found = message.fields.join(', ') || 'none';
-    throw new TestNodeError('REPLY_MALFORMED', `expected message ${field}, found ${found}`);
+    throw new Problem('REPLY_MALFORMED', `expected message ${field}, found ${found}`);
   }
   return body;
 }

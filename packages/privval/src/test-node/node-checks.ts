@@ -4,9 +4,9 @@
  */
 
 import { verify } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { extensionSignBytes, type SignedReply, type TestVote } from './node-messages.js';
 import { publicKey } from './signer-link.js';
-import { TestNodeError } from './test-node-error.js';
 
 /** `celestia`: Celestia's fork of 0.38. */
 export type TestNodeFamily = '0.34' | '0.38' | '1.0' | '2.0' | 'celestia';
@@ -19,10 +19,10 @@ export function isFamilyOf1(family: TestNodeFamily): boolean {
   return family === '1.0' || family === '2.0';
 }
 
-/** @throws TestNodeError `SIGNATURE_INVALID` */
+/** @throws Problem `SIGNATURE_INVALID` */
 export function assertVerifies(key: Uint8Array, signBytes: Uint8Array, signature: Uint8Array): void {
   if (!verify(null, signBytes, publicKey('Ed25519', key), signature)) {
-    throw new TestNodeError('SIGNATURE_INVALID', 'the signature does not verify over what the node would check');
+    throw new Problem('SIGNATURE_INVALID', 'the signature does not verify over what the node would check');
   }
 }
 
@@ -30,7 +30,7 @@ export function assertVerifies(key: Uint8Array, signBytes: Uint8Array, signature
  * Checks the extension signatures of a vote, if the node's family knows extensions. 2.0 wants two.
  * The second signature is over the unchanged bytes of the second extension.
  *
- * @throws TestNodeError `NODE_PANIC`, `SIGNATURE_INVALID`
+ * @throws Problem `NODE_PANIC`, `SIGNATURE_INVALID`
  */
 export function assertExtensions(
   vote: TestVote,
@@ -49,9 +49,9 @@ export function assertExtensions(
   const extensible = vote.type === 'precommit' && vote.blockId !== undefined;
   for (const { signature, signBytes } of wanted) {
     const present = signature.length > 0;
-    if (present && !extensible) throw new TestNodeError('NODE_PANIC', 'an extension signature that is not expected');
+    if (present && !extensible) throw new Problem('NODE_PANIC', 'an extension signature that is not expected');
     if (!extensionsEnabled) continue;
-    if (extensible && !present) throw new TestNodeError('NODE_PANIC', 'no extension signature');
+    if (extensible && !present) throw new Problem('NODE_PANIC', 'no extension signature');
     if (present) assertVerifies(key, signBytes, signature);
   }
 }

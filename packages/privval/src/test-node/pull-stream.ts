@@ -4,7 +4,7 @@
 
 import type { Socket } from 'node:net';
 import type { Clock } from '@quorumsign/base';
-import { TestNodeError } from './test-node-error.js';
+import { Problem } from '@quorumsign/base';
 
 export class PullStream {
   readonly #socket: Socket;
@@ -58,7 +58,7 @@ export class PullStream {
     else this.#socket.resetAndDestroy();
   }
 
-  /** Exactly `length` bytes. @throws TestNodeError `READ_TIMEOUT`, `CONNECTION_LOST` */
+  /** Exactly `length` bytes. @throws Problem `READ_TIMEOUT`, `CONNECTION_LOST` */
   async read(length: number, timeoutMs: number): Promise<Buffer> {
     let expired = false;
     const cancel = this.#clock.setTimer(timeoutMs, () => {
@@ -67,8 +67,8 @@ export class PullStream {
     });
     try {
       while (this.#bytes < length) {
-        if (this.#ended) throw new TestNodeError('CONNECTION_LOST', 'the signer closed the connection');
-        if (expired) throw new TestNodeError('READ_TIMEOUT', `no answer within ${timeoutMs} ms`);
+        if (this.#ended) throw new Problem('CONNECTION_LOST', 'the signer closed the connection');
+        if (expired) throw new Problem('READ_TIMEOUT', `no answer within ${timeoutMs} ms`);
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
         });

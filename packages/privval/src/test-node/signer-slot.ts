@@ -7,14 +7,13 @@
  * costs the handshake timeout, as with a real node.
  */
 
+import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Clock } from '@quorumsign/base';
+import { type Clock, Problem } from '@quorumsign/base';
 import { parsePeerId, peerIdOf } from '../noise/peer-id.js';
 import { type ConnectionFault, faultyHandshake } from './fault.js';
-import { acceptNoiseLink } from './noise-link.js';
 import { PullStream } from './pull-stream.js';
-import { acceptSecretLink, createPlainLink, type SignerLink } from './signer-link.js';
-import { TestNodeError } from './test-node-error.js';
+import { acceptNoiseLink, acceptSecretLink, createPlainLink, type SignerLink } from './signer-link.js';
 
 export interface SlotConnection {
   readonly link: SignerLink;
@@ -57,13 +56,7 @@ export class SignerSlot {
 
   /** Starts listening. Rejects if the address is not available. */
   async start(): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(parseListen(this.#options.listen), () => {
-        this.#server.off('error', reject);
-        resolve();
-      });
-    });
+    await once(this.#server.listen(parseListen(this.#options.listen)), 'listening');
   }
 
   /** Drops all connections and stops listening. */
@@ -108,7 +101,7 @@ export class SignerSlot {
     this.#faults.push(fault);
   }
 
-  /** The current connection, or the next. @throws TestNodeError `NO_CONNECTION`, `STOPPED` */
+  /** The current connection, or the next. @throws Problem `NO_CONNECTION`, `STOPPED` */
   async connection(timeoutMs: number): Promise<SlotConnection> {
     if (this.#current !== undefined) return this.#current;
     const connection = await new Promise<SlotConnection | undefined>((resolve) => {
@@ -122,8 +115,8 @@ export class SignerSlot {
     });
     if (connection !== undefined) return connection;
     throw this.#stopped
-      ? new TestNodeError('STOPPED', 'the test node is stopped')
-      : new TestNodeError('NO_CONNECTION', `no signer connected within ${timeoutMs} ms`);
+      ? new Problem('STOPPED', 'the test node is stopped')
+      : new Problem('NO_CONNECTION', `no signer connected within ${timeoutMs} ms`);
   }
 
   /** Ends a connection. If it was the current one, the next is taken. */

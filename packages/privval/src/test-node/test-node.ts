@@ -11,7 +11,7 @@
  * more requests. This one drops it at the first.
  */
 
-import type { Clock } from '@quorumsign/base';
+import { type Clock, isProblem, Problem } from '@quorumsign/base';
 import { exchange, expectBody } from './exchange.js';
 import type { ConnectionFault, RequestFault } from './fault.js';
 import { assertExtensions, assertVerifies, isFamilyOf1, type TestNodeFamily } from './node-checks.js';
@@ -19,24 +19,21 @@ import {
   pingRequest,
   proposalSignBytes,
   pubKeyRequest,
+  RAW_REPLY_FIELD,
+  rawBytesSignBytes,
   readError,
+  readRawSigned,
   readSigned,
+  signBytesRequest,
   signProposalRequest,
+  signRawBytesRequest,
   signVoteRequest,
   type TestProposal,
   type TestTimestamp,
   type TestVote,
   voteSignBytes,
 } from './node-messages.js';
-import {
-  RAW_REPLY_FIELD,
-  rawBytesSignBytes,
-  readRawSigned,
-  signBytesRequest,
-  signRawBytesRequest,
-} from './raw-messages.js';
 import { SignerSlot } from './signer-slot.js';
-import { TestNodeError } from './test-node-error.js';
 
 const VALIDATOR_ADDRESS = Buffer.alloc(20, 7);
 
@@ -167,23 +164,23 @@ export class TestNode {
   /**
    * Asks for the key, and keeps it to verify signatures.
    *
-   * @throws TestNodeError, also if the signer refuses
+   * @throws Problem `test-node`, also if the signer refuses
    */
   async getPublicKey(chainId = this.#options.chainId): Promise<Uint8Array> {
     const body = expectBody(await this.#call(pubKeyRequest(chainId)), 2);
     const error = readError(body);
-    if (error !== undefined) throw new TestNodeError('PUBLIC_KEY_UNSUPPORTED', error.description);
+    if (error !== undefined) throw new Problem('PUBLIC_KEY_UNSUPPORTED', error.description);
     const isOf1 = isFamilyOf1(this.#options.family);
     const key = isOf1 ? body.bytes(3) : (body.message(1)?.bytes(1) ?? Buffer.alloc(0));
     if (isOf1 && body.bytes(4).toString() !== 'ed25519') {
-      throw new TestNodeError('PUBLIC_KEY_UNSUPPORTED', `expected type ed25519, found ${body.bytes(4)}`);
+      throw new Problem('PUBLIC_KEY_UNSUPPORTED', `expected type ed25519, found ${body.bytes(4)}`);
     }
-    if (key.length !== 32) throw new TestNodeError('PUBLIC_KEY_UNSUPPORTED', `expected 32 bytes, found ${key.length}`);
+    if (key.length !== 32) throw new Problem('PUBLIC_KEY_UNSUPPORTED', `expected 32 bytes, found ${key.length}`);
     this.#publicKey = Uint8Array.from(key);
     return this.#publicKey;
   }
 
-  /** @throws TestNodeError if there is no answer; pings are not tried again */
+  /** @throws Problem `test-node` if there is no answer; pings are not tried again */
   async ping(): Promise<void> {
     expectBody(await this.#locked(() => this.#exchange(pingRequest())), 8);
   }
@@ -191,7 +188,7 @@ export class TestNode {
   /**
    * Asks for a vote's signature, tries again as a node does, and verifies.
    *
-   * @throws TestNodeError
+   * @throws Problem `test-node`
    */
   async signVote(vote: TestVote, options: { chainId?: string } = {}): Promise<TestSignResult> {
     const { family, extensionsEnabled } = this.#options;
@@ -217,7 +214,7 @@ export class TestNode {
   /**
    * Asks for a proposal's signature, tries again as a node does, and verifies.
    *
-   * @throws TestNodeError
+   * @throws Problem `test-node`
    */
   async signProposal(proposal: TestProposal, options: { chainId?: string } = {}): Promise<TestSignResult> {
     const chainId = options.chainId ?? this.#options.chainId;
@@ -233,13 +230,13 @@ export class TestNode {
     };
   }
 
-  /** 1.0 and 2.0: asks for the signature of any bytes, and verifies. @throws TestNodeError */
+  /** 1.0 and 2.0: asks for the signature of any bytes, and verifies. @throws Problem `test-node` */
   signBytes(value: Uint8Array): Promise<TestRawSignResult> {
     if (!isFamilyOf1(this.#options.family)) throw new Error('expected a node 1.0 or 2.0: others have no SignBytes');
     return this.#signRaw(signBytesRequest(value), value);
   }
 
-  /** Celestia: asks for the signature of raw bytes, and verifies. @throws TestNodeError */
+  /** Celestia: asks for the signature of raw bytes, and verifies. @throws Problem `test-node` */
   signRawBytes(
     { rawBytes, uniqueId }: { rawBytes: Uint8Array; uniqueId: string },
     { chainId = this.#options.chainId }: { chainId?: string } = {},
@@ -253,7 +250,7 @@ export class TestNode {
   /**
    * Sends any message once and returns the raw answer, both without their length prefix.
    *
-   * @throws TestNodeError
+   * @throws Problem `test-node`
    */
   exchange(message: Uint8Array): Promise<Uint8Array> {
     return this.#locked(() => this.#exchange(message));
@@ -290,15 +287,15 @@ export class TestNode {
       return await exchange(connection, message, { fault, readTimeoutMs: this.#options.readTimeoutMs });
     } catch (error) {
       this.#slot.drop(connection);
-      if (error instanceof TestNodeError) throw error;
-      throw new TestNodeError('CONNECTION_LOST', 'the connection failed', { cause: error });
+      if (isProblem(error, 'test-node')) throw error;
+      throw new Problem('CONNECTION_LOST', 'the connection failed', { cause: error });
     }
   }
 
   /** Runs one request at a time, like the node's mutex. */
   #locked<T>(action: () => Promise<T>): Promise<T> {
     const result = this.#lock.then(() => {
-      if (this.#stopped) throw new TestNodeError('STOPPED', 'the test node is stopped');
+      if (this.#stopped) throw new Problem('STOPPED', 'the test node is stopped');
       return action();
     });
     this.#lock = result.then(

@@ -3,7 +3,7 @@
  * checks the other.
  */
 
-import { TestNodeError } from './test-node-error.js';
+import { Problem } from '@quorumsign/base';
 
 /**
  * A field to write. A bigint or number is a varint. A string or byte array is length-delimited.
@@ -57,7 +57,7 @@ export class WireMessage {
   readonly #varints = new Map<number, bigint>();
   readonly #strings = new Map<number, Buffer>();
 
-  /** @throws TestNodeError `REPLY_MALFORMED` */
+  /** @throws Problem `REPLY_MALFORMED` */
   constructor(bytes: Uint8Array) {
     const buffer = Buffer.from(bytes);
     let at = 0;
@@ -111,6 +111,6 @@ export class WireMessage {
   }
 }
 
-function malformed(problem: string): TestNodeError {
-  return new TestNodeError('REPLY_MALFORMED', `expected a protobuf reply, found ${problem}`);
+function malformed(problem: string): Problem {
+  return new Problem('REPLY_MALFORMED', `expected a protobuf reply, found ${problem}`);
 }

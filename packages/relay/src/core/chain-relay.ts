@@ -7,8 +7,7 @@ import type { Clock, LogLevel } from '@quorumsign/base';
 import { decodeRequest, type NodeReply } from '@quorumsign/privval';
 import { Cosigners, type NodeState } from './cosigners.js';
 import { Link, type Wire } from './link.js';
-import { Patience } from './patience.js';
-import { Poll, type PollDeps, type Question } from './poll.js';
+import { Patience, Poll, type PollDeps, type Question } from './poll.js';
 import { SignatureCheck, type SignRequest, stepOf } from './signature-check.js';
 import { type PublicKey, type Sent, ValidatorKey } from './validator-key.js';
 
@@ -125,7 +124,7 @@ export class ChainRelay {
     this.cosigners.tell(state, false);
   }
 
-  /** Takes the node's next request, after the last one was answered. @throws PrivvalError `MESSAGE_MALFORMED` */
+  /** Takes the node's next request, after the last one was answered. @throws Problem `MESSAGE_MALFORMED` */
   request(message: Uint8Array, answer: Answer): void {
     const request = decodeRequest(message);
     if (request.kind === 'ping') answer({ kind: 'ping' });

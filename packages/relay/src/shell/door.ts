@@ -5,17 +5,17 @@
 
 import type { KeyObject } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { Clock } from '@quorumsign/base';
+import type { Clock, Problem } from '@quorumsign/base';
 import { ConnectionPlaces, peerKey } from '@quorumsign/net/port-guard';
 import {
-  DEFAULT_REQUEST_BYTES_MAX,
   DelimitedReader,
   decodeReply,
   encodeDelimited,
-  openSocketChannel,
-  type PrivvalError,
   REPLY_BYTES_MAX,
+  REQUEST_BYTES_MAX,
   SecretConnection,
+  SocketChannel,
+  type SocketOpener,
   secretConnectionIdOfKey,
 } from '@quorumsign/privval';
 import { COSIGNERS_MAX } from '../config.js';
@@ -98,7 +98,7 @@ export class Door {
     const reader = new DelimitedReader(REPLY_BYTES_MAX);
     let link: Link | undefined;
     let hasReplied = false;
-    const channel = openSocketChannel(accepted(socket), () => layer, {
+    const channel = new SocketChannel(accepted(socket), () => layer, {
       onConnected: () => socket.resume(),
       onFirstByte: () => {},
       onSecured: () => {
@@ -138,12 +138,12 @@ export class Door {
   }
 }
 
-function accepted(socket: Socket): Parameters<typeof openSocketChannel>[0] {
+function accepted(socket: Socket): SocketOpener {
   return {
     // No reset at the end, because TCP would not send a lost one again.
     isTcp: false,
     // The relay forwards the largest request of a node, and a link has few at a time.
-    unsentBytesMax: 2 * DEFAULT_REQUEST_BYTES_MAX,
+    unsentBytesMax: 2 * REQUEST_BYTES_MAX,
     served: () => {},
     open: ({ connected }) => {
       queueMicrotask(() => connected(socket));
@@ -152,14 +152,15 @@ function accepted(socket: Socket): Parameters<typeof openSocketChannel>[0] {
   };
 }
 
-/** Some messages of `PrivvalError` speak of a node. */
-function wordsOf({ detail, message }: PrivvalError): string {
-  if (detail.code === 'MESSAGE_TOO_LARGE')
-    return `its reply has ${detail.foundBytes} bytes, and the limit is ${detail.limitBytes}`;
-  return detail.code === 'CONNECTION_CLOSED' ? `the connection has ended (${detail.reason})` : message;
+/** These two messages speak of a node, and here the other end is a cosigner. */
+function wordsOf({ code, text, message }: Problem): string {
+  if (code === 'MESSAGE_TOO_LARGE') return text.replace('the request', 'its reply');
+  return code === 'CONNECTION_CLOSED'
+    ? text.replace("the node's end of the connection closed", 'the connection has ended')
+    : message;
 }
 
-function handshakeWords({ code }: PrivvalError): string {
+function handshakeWords({ code }: Problem): string {
   return code === 'CONNECTION_CLOSED'
     ? "the handshake was not finished. If this is a cosigner, compare the id in its address with the relay's"
     : `this is no handshake of a cosigner (${code})`;

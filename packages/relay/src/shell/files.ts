@@ -4,11 +4,10 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { link, mkdir, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { assertKnownVersion, messageOf, readInput, versionKey, versionLine } from '@quorumsign/base';
+import { assertKnownVersion, messageOf, Problem, readInput, versionKey, versionLine } from '@quorumsign/base';
 import { KEY_BYTES, secretConnectionIdOf } from '@quorumsign/privval';
 import { parse } from 'yaml';
 import { type RelayConfig, relayConfigSchema, SERVICE_FILES } from '../config.js';
-import { RelayError } from '../errors.js';
 
 const FILE_BYTES_MAX = 256 * 1024;
 
@@ -40,12 +39,12 @@ export function relayFiles(
   return { config, loaded, identity: given.identity ?? join(home(), 'identity') };
 }
 
-/** @throws RelayError `RELAY_CONFIG`, `RELAY_IDENTITY` */
+/** @throws Problem `RELAY_CONFIG`, `RELAY_IDENTITY` */
 export async function loadFiles(files: RelayFiles): Promise<Identity & ConfigFile> {
   return { ...(await loadConfig(files.config)), ...(await loadIdentity(files.identity)) };
 }
 
-/** @throws RelayError `RELAY_CONFIG` */
+/** @throws Problem `RELAY_CONFIG` */
 export async function loadConfig(file: string): Promise<ConfigFile> {
   let text: string;
   let document: unknown;
@@ -54,14 +53,14 @@ export async function loadConfig(file: string): Promise<ConfigFile> {
     document = parse(text, { logLevel: 'error' });
     assertKnownVersion('configuration', versionKey(document), 'it');
   } catch (cause) {
-    throw new RelayError('RELAY_CONFIG', `${file}: ${messageOf(cause).split(':\n')[0]}. See docs/nodes/relay.md`, {
+    throw badFile('RELAY_CONFIG', `${file}: ${messageOf(cause).split(':\n')[0]}. See docs/nodes/relay.md`, {
       cause,
     });
   }
   const parsed = relayConfigSchema.safeParse(document);
   if (parsed.success) return { config: parsed.data, text };
   const problems = parsed.error.issues.map(({ path, message }) => `${path.join('.') || 'the file'}: ${message}`);
-  throw new RelayError('RELAY_CONFIG', `${file}: ${problems.join('; ')}`);
+  throw badFile('RELAY_CONFIG', `${file}: ${problems.join('; ')}`);
 }
 
 /** A copy that cannot be renewed is removed, because it would name settings that are no longer in effect. */
@@ -75,13 +74,13 @@ export async function storeLoaded(file: string, text: string): Promise<void> {
   }
 }
 
-/** Makes the identity unless there is one. @returns its id @throws RelayError `RELAY_IDENTITY` */
+/** Makes the identity unless there is one. @returns its id @throws Problem `RELAY_IDENTITY` */
 export async function ensureIdentity(file: string): Promise<string> {
   if (!existsSync(file))
     await storeIdentity(file).catch((cause: NodeJS.ErrnoException) => {
       // Another command was quicker, and its identity counts.
       if (cause.code === 'EEXIST' && existsSync(file)) return;
-      throw new RelayError('RELAY_IDENTITY', `cannot write ${file}: ${messageOf(cause)}`, { cause });
+      throw badFile('RELAY_IDENTITY', `cannot write ${file}: ${messageOf(cause)}`, { cause });
     });
   return (await loadIdentity(file)).id;
 }
@@ -110,7 +109,7 @@ async function loadIdentity(file: string): Promise<Identity> {
     return { seed, id: secretConnectionIdOf(seed) };
   } catch (cause) {
     const next = existsSync(file) ? '' : '. Make it with quorumsign relay id, and give the cosigners that id';
-    throw new RelayError('RELAY_IDENTITY', `${file}: ${messageOf(cause)}${next}`, { cause });
+    throw badFile('RELAY_IDENTITY', `${file}: ${messageOf(cause)}${next}`, { cause });
   }
 }
 
@@ -118,4 +117,9 @@ async function readText(file: string): Promise<string> {
   const content = await readInput(file, FILE_BYTES_MAX);
   if (content.length > FILE_BYTES_MAX) throw new Error(`it is longer than ${FILE_BYTES_MAX} bytes`);
   return content.toString('utf8');
+}
+
+function badFile(code: 'RELAY_CONFIG' | 'RELAY_IDENTITY', text: string, options?: ErrorOptions): Problem {
+  // The text may quote a file, and must not control the terminal.
+  return new Problem(code, text.replace(/[^\P{C}\n]/gu, '?'), options);
 }

@@ -6,12 +6,11 @@ import { Server as HttpServer } from 'node:http';
 import { createServer, type Server } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Logger } from '@quorumsign/base';
-import { messageOf } from '@quorumsign/base';
+import { messageOf, Problem } from '@quorumsign/base';
 import { parseListenAddress } from '@quorumsign/net/http';
 import { importSecretKey } from '@quorumsign/privval';
 import type { RelayConfig } from '../config.js';
 import { isBetweenBlocks } from '../core/chain-relay.js';
-import { RelayError } from '../errors.js';
 import type { Identity } from './files.js';
 import { createLatencies, createMonitor, type RelayStatus } from './monitoring.js';
 import { type ChainEntry, ServedChain } from './served-chain.js';
@@ -43,7 +42,7 @@ export class Relay {
     return isBetweenBlocks(this.#chains.map(({ core }) => core));
   }
 
-  /** One call at a time. @throws RelayError `LISTEN_FAILED`, and nothing has changed then */
+  /** One call at a time. @throws Problem `LISTEN_FAILED`, and nothing has changed then */
   async apply(config: RelayConfig): Promise<void> {
     const servers = await this.#openPorts(config);
     closeAll(this.#servers, servers);
@@ -108,7 +107,7 @@ export class Relay {
     // Without a host it takes `::`, or 0.0.0.0 on a system without IPv6.
     await once(server.listen({ host: host === '::' ? undefined : host, port }), 'listening').catch((cause: unknown) => {
       const next = 'Check that the address is of this machine, and that neither the node nor a relay has the port';
-      throw new RelayError('LISTEN_FAILED', `cannot listen at ${address} (${messageOf(cause)}). ${next}`, { cause });
+      throw new Problem('LISTEN_FAILED', `cannot listen at ${address} (${messageOf(cause)}). ${next}`, { cause });
     });
     return server.on('error', (error) =>
       this.#deps.logger.error({ address, reason: error.message }, 'cannot accept a connection'),

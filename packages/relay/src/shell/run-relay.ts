@@ -2,8 +2,7 @@
 
 import { unwatchFile, watchFile } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Logger, messageOf, systemClock } from '@quorumsign/base';
-import { RelayError } from '../errors.js';
+import { isProblem, type Logger, messageOf, systemClock } from '@quorumsign/base';
 import { loadConfig, loadFiles, type RelayFiles, storeLoaded } from './files.js';
 import { Relay, type RelayDeps } from './relay.js';
 import { startWatchdog } from './watchdog.js';
@@ -22,7 +21,7 @@ export interface RunDeps extends Omit<RelayDeps, 'clock'> {
   onHangup(callback: () => void): () => void;
 }
 
-/** Resolves when the relay has stopped. @throws RelayError if it cannot start */
+/** Resolves when the relay has stopped. @throws Problem `relay` if it cannot start */
 export async function runRelay(files: RelayFiles, deps: RunDeps): Promise<void> {
   const { logger, version } = deps;
   const stopRequested = deps.stopRequested();
@@ -66,7 +65,7 @@ async function reload(relay: Relay, files: RelayFiles, { logger }: RunDeps): Pro
     relay.configError = null;
     logger.info({ cosigners: config.cosigners.map(({ name }) => name), chains: config.chains.length }, 'reloaded');
   } catch (error) {
-    if (!(error instanceof RelayError)) throw error;
+    if (!isProblem(error, 'relay', 'LISTEN_FAILED')) throw error;
     relay.configError = error.message;
     logger.error({ reason: error.message }, 'not reloaded: the old settings stay');
   }

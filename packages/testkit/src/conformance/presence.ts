@@ -23,7 +23,7 @@ export class Presence {
   /**
    * Waits for the first connection and its public key.
    *
-   * @throws TestNodeError the last error, when the time is over
+   * @throws Problem `test-node` the last error, when the time is over
    */
   async first(withinMs: number): Promise<void> {
     await this.#until(withinMs, () => this.#node.getPublicKey());

@@ -87,7 +87,7 @@ const CONNECTION_WAIT_MS = 3000;
  * back, so that each check is judged by itself. If the signer stays away, the other checks are not
  * run.
  *
- * @throws TestNodeError `NO_CONNECTION` if no signer connects at first
+ * @throws Problem `NO_CONNECTION` if no signer connects at first
  */
 export async function runSuite(options: SuiteOptions, events: SuiteEvents = {}): Promise<Result[]> {
   const { listen, chainId, startHeight, waitMs, redialMs = 6000, readTimeoutMs = 5000 } = options;

@@ -10,8 +10,8 @@
  * run depends only on its seed.
  */
 
+import { Problem } from '@quorumsign/base';
 import {
-  checkMemberOptions,
   checkPeers,
   Links,
   type MemberOptions,
@@ -19,7 +19,6 @@ import {
   type PacketStreamEvents,
   type PeerAddress,
   type PeerDependencies,
-  PeerError,
   type PeerEvents,
   type PeerStatus,
   type PeerTransport,
@@ -97,7 +96,7 @@ class Network implements MemoryNetwork {
   }
 
   transport(options: MemoryTransportOptions): MemoryPeerTransport {
-    checkMemberOptions(options);
+    checkPeers(options.name, options.peers);
     return new MemoryTransport(options, this);
   }
 
@@ -206,7 +205,7 @@ class MemoryTransport implements MemoryPeerTransport {
   }
 
   async start(events: PeerEvents): Promise<void> {
-    if (this.#state !== 'new') throw new PeerError({ code: 'LIFECYCLE', reason: 'start: a transport is started once' });
+    if (this.#state !== 'new') throw new Problem('LIFECYCLE', 'start: a transport is started once');
     this.#state = 'running';
     this.#network.listen(this);
     this.#links.start(events);

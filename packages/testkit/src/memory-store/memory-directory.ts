@@ -1,15 +1,16 @@
 /**
  * {@link BlockDirectory} on a {@link MemoryDisk}.
  */
-import {
-  type BlockDirectory,
-  type BlockFile,
-  StoreError,
-  type StorePlace,
-  type WriteDone,
-} from '@quorumsign/home/store';
+import { Problem } from '@quorumsign/base';
+import type { BlockDirectory, BlockFile, WriteDone } from '@quorumsign/home/store';
 import { MemoryInode } from './memory-inode.js';
 import type { MemoryNames } from './memory-names.js';
+
+/** The offset is in bytes. */
+export interface StorePlace {
+  readonly file: string;
+  readonly offset: number;
+}
 
 /**
  * An operation that is about to run. A durable write is two operations, `write` and `sync`. A new
@@ -72,7 +73,7 @@ export class MemoryDirectory implements BlockDirectory {
   async create(name: string, sizeBytes: number): Promise<BlockFile> {
     const inode = await this.#perform('create', name, () => {
       if (this.#disk.names.get(name) !== undefined) {
-        throw new StoreError({ code: 'STORE_IO', operation: 'create', file: name, reason: 'file exists' });
+        throw new Problem('STORE_IO', `create of ${name} failed (file exists)`);
       }
       if (this.#disk.isFull(sizeBytes)) throw failure('create', name, 'full');
       const created = new MemoryInode(name, sizeBytes);
@@ -161,9 +162,11 @@ function failure(
   operation: DiskOperation['kind'],
   file: string,
   verdict: Exclude<GateVerdict, 'perform' | 'lose-power'>,
-): StoreError {
-  if (verdict === 'full') return new StoreError({ code: 'STORE_FULL', operation, file });
+): Problem {
+  if (verdict === 'full') return new Problem('STORE_FULL', `${operation} of ${file} failed: no space left`);
   const uncertain = operation === 'write' || operation === 'sync' || operation === 'sync-directory';
-  const reason = 'simulated input/output error';
-  return new StoreError({ code: uncertain ? 'STORE_SYNC_FAILED' : 'STORE_IO', operation, file, reason });
+  return new Problem(
+    uncertain ? 'STORE_SYNC_FAILED' : 'STORE_IO',
+    `${operation} of ${file} failed (simulated input/output error)`,
+  );
 }

@@ -8,7 +8,9 @@
  * disk also watches its user: it notes each write over a synced block in `rewrites`. It has no
  * randomness and no time of its own. The owner provides both.
  */
-import { type BlockDirectory, type ReadableDirectory, StoreError, type StorePlace } from '@quorumsign/home/store';
+import { Problem } from '@quorumsign/base';
+import type { BlockDirectory, ReadableDirectory } from '@quorumsign/home/store';
+import type { StorePlace } from './memory-directory.js';
 import { type DiskAccess, type DiskOperation, type GateVerdict, MemoryDirectory } from './memory-directory.js';
 import type { ByteRange, MemoryInode, UnsyncedWrite } from './memory-inode.js';
 import { MemoryNames, type UnsyncedName } from './memory-names.js';
@@ -74,9 +76,9 @@ export class MemoryDisk {
     return this.#operations;
   }
 
-  /** Takes the lock. @throws StoreError `STORE_LOCKED` */
+  /** Takes the lock. @throws Problem `STORE_LOCKED` */
   lock(): BlockDirectory {
-    if (this.#locked) throw new StoreError({ code: 'STORE_LOCKED', directory: 'memory' });
+    if (this.#locked) throw new Problem('STORE_LOCKED', 'memory is held by another process');
     this.#locked = true;
     return new MemoryDirectory(this.#access(), () => {
       this.#locked = false;
@@ -131,7 +133,7 @@ export class MemoryDisk {
   #inode(file: string): MemoryInode {
     const inode = this.#names.get(file);
     if (inode === undefined) {
-      throw new StoreError({ code: 'STORE_IO', operation: 'open', file, reason: 'no such file' });
+      throw new Problem('STORE_IO', `open of ${file} failed (no such file)`);
     }
     return inode;
   }

@@ -7,7 +7,7 @@
  * operators resume every cosigner that has paused.
  */
 
-import type { CoreChain, Testimony } from '@quorumsign/core';
+import type { CoreChain, LiveReadings } from '@quorumsign/core';
 import type { Frost, SigningShare } from '@quorumsign/frost';
 import { floorMark } from '@quorumsign/sign-state';
 import type { CosignerProcess } from './cosigner-process.js';
@@ -23,7 +23,7 @@ const POLL_MS = 120;
 const STALE_BY = 20n;
 /** For this long after the faults the second signer goes on. */
 const GOES_ON_MS = 4000;
-/** Longer than cosigners remember a suspect precommit. */
+/** Longer than cosigners remember a suspected vote. */
 const RESUMING_MS = 11_000;
 const RESUME_EVERY_MS = 500;
 const PRECOMMIT = 3;
@@ -168,10 +168,10 @@ export class Endpoints {
     }
   }
 
-  #witness(process: CosignerProcess, testimony: Testimony): void {
+  #witness(process: CosignerProcess, liveReadings: LiveReadings): void {
     for (const chainId of this.#plan.chains)
       process.operate(
-        (core) => void core.witnessed(chainId, testimony),
+        (core) => void core.heightsSeen(chainId, liveReadings),
         () => {},
       );
   }

@@ -70,7 +70,6 @@ export function fastFrost(): Frost {
       return commitment;
     },
     openSession: (group, commitments) => openSession(group, commitments),
-    verifySignature: verifyFast,
     attest: attestFast,
     verifyAttestation: verifyFastAttestation,
     verificationShareOf: (commitments, identifier) => {

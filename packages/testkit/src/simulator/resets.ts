@@ -7,14 +7,8 @@
  * checkers do not see it. So they demand of the other chains all that they demand without a reset.
  */
 
-import {
-  type CoreRecord,
-  foldRecords,
-  planReset,
-  RECORD_MARK,
-  type RestoredStore,
-  StoreContentError,
-} from '@quorumsign/core';
+import { isProblem } from '@quorumsign/base';
+import { type CoreRecord, foldRecords, planReset, RECORD_MARK, type RestoredStore } from '@quorumsign/core';
 import { decodeMarkRecord } from '@quorumsign/sign-state';
 import type { CosignerProcess, ProcessSurroundings } from './cosigner-process.js';
 import type { Disk, OpenDisk } from './disk.js';
@@ -79,7 +73,7 @@ export class Resets {
   readonly #reset: ResetPlan;
   readonly #world: ResetSurroundings;
   /** The commands that are typed on each machine before its cosigner starts again. */
-  readonly #commands = new Map<string, { readonly life: number }[]>();
+  readonly #commands = new Map<string, { readonly resetNumber: number }[]>();
   #nodes: SimulatedNode[];
   #probed: Extract<WorldEvent, { kind: 'probed' }> | undefined;
   #isFinishing = false;
@@ -97,8 +91,8 @@ export class Resets {
     for (const { name, atMs, times } of reset.visits) queue.at(atMs, () => this.#type(name, 1, times));
   }
 
-  /** The life in which the chain is signed in the end. */
-  get #life(): number {
+  /** The reset number under which the chain is signed in the end. */
+  get #resetNumber(): number {
     return this.#reset.beginsMs === undefined ? 0 : 1;
   }
 
@@ -115,7 +109,12 @@ export class Resets {
       disk.open((found) => {
         const [command] = this.#commands.get(name) ?? [];
         if (found instanceof Error || command === undefined) return opened(found);
-        const claim = { chainId: RESET_CHAIN, floor: undefined, life: command.life, nowMs: this.#world.wallMs() };
+        const claim = {
+          chainId: RESET_CHAIN,
+          floor: undefined,
+          resetNumber: command.resetNumber,
+          nowMs: this.#world.wallMs(),
+        };
         const known = readable(found.records);
         // The command refuses such a store, and so does the cosigner. The checkers judge that.
         if (known === undefined) return opened(found);
@@ -154,13 +153,13 @@ export class Resets {
     const { queue, process } = this.#world;
     const tended = cosigners.filter((name) => name !== this.#reset.forgotten);
     const isSettled = cosigners.every((name) => process(name)?.isSettled(cosigners.length - 1));
-    const wrong = tended.find((name) => lifeAt(process(name)) !== this.#life);
+    const wrong = tended.find((name) => resetNumberAt(process(name)) !== this.#resetNumber);
     if (isSettled && wrong === undefined) {
       this.#probe(tended, ATTEMPTS_MAX);
       return;
     }
     if (isSettled && wrong !== undefined) {
-      this.#type(wrong, this.#life, 1);
+      this.#type(wrong, this.#resetNumber, 1);
     } else if (queue.nowMs >= untilMs) {
       // A cluster that does not come together is the business of the other checkers.
       this.isDone = true;
@@ -209,12 +208,12 @@ export class Resets {
   }
 
   /** Stops a cosigner, and types the command there. */
-  #type(name: string, life: number, times: number): void {
+  #type(name: string, resetNumber: number, times: number): void {
     const { tell, machine, random } = this.#world;
-    tell({ kind: 'fault', text: `state reset on ${name}, to number ${life}` });
+    tell({ kind: 'fault', text: `state reset on ${name}, to number ${resetNumber}` });
     this.#commands.set(
       name,
-      Array.from({ length: times }, () => ({ life })),
+      Array.from({ length: times }, () => ({ resetNumber })),
     );
     machine(name).kill('killed', { afterEffects: 0, forMs: random.between(5, 200) });
   }
@@ -243,8 +242,8 @@ export class Resets {
   }
 }
 
-function lifeAt(process: CosignerProcess | undefined): number {
-  return process?.epochs?.chains.find(({ chainId }) => chainId === RESET_CHAIN)?.life ?? 0;
+function resetNumberAt(process: CosignerProcess | undefined): number {
+  return process?.epochs?.chains.find(({ chainId }) => chainId === RESET_CHAIN)?.resetNumber ?? 0;
 }
 
 /** A Raft that is broken on purpose can write a log that nobody can read. */
@@ -252,7 +251,7 @@ function readable(records: readonly CoreRecord[]): RestoredStore | undefined {
   try {
     return foldRecords(records);
   } catch (error) {
-    if (error instanceof StoreContentError) return undefined;
+    if (isProblem(error, 'STORE_CONTENT')) return undefined;
     throw error;
   }
 }

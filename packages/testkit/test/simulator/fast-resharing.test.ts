@@ -1,6 +1,8 @@
+import { verify } from 'node:crypto';
 import { type Frost, FrostError, loadFrost, type ResharingDeal, type ResharingPlan } from '@quorumsign/frost';
+import { importPublicKey } from '@quorumsign/privval';
 import { describe, expect, it } from 'vitest';
-import { fastFrost } from '../../src/simulator/fast-frost.js';
+import { fastFrost, verifyFast } from '../../src/simulator/fast-frost.js';
 import { Random } from '../../src/simulator/random.js';
 
 const source = new Random(5);
@@ -39,6 +41,10 @@ function refusal(act: () => unknown): FrostError['detail'] {
   throw new Error('expected a refusal, found none');
 }
 
+function verifyOnCurve(key: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+  return verify(null, message, importPublicKey('ed25519', key), signature);
+}
+
 const curve = await loadFrost();
 const both: [string, Frost, { identity: Uint8Array }][] = [
   ['without a curve', fastFrost(), { identity: new Uint8Array(32) }],
@@ -64,7 +70,7 @@ describe.each(both)('a reshared key, %s', (_, frost, { identity }) => {
     const list = signers.map(({ identifier, nonces }) => ({ identifier, commitment: nonces.commitment }));
     const bound = frost.openSession(group, list).bind(CONTEXT);
     const signed = new Map(signers.map((each) => [each.identifier, bound.signShare(each.share, each.nonces)]));
-    expect(frost.verifySignature(group.groupKey, CONTEXT, bound.aggregate(signed))).toBe(true);
+    expect((frost === curve ? verifyOnCurve : verifyFast)(group.groupKey, CONTEXT, bound.aggregate(signed))).toBe(true);
   });
 
   it('is dealt in the same way twice, and differently with another context or plan', () => {

@@ -1,4 +1,4 @@
-/** A simulated cluster whose members differ in the chains that they serve, in their lives and in speed. */
+/** A simulated cluster whose members differ in the chains that they serve, in their resets and in speed. */
 
 import { DEFAULT_LIMITS, FIRST_EPOCH, firstStoreRecords, foldRecords, planReset } from '@quorumsign/core';
 import { createRaft } from 'raft-ts';
@@ -72,7 +72,7 @@ export class UnevenCluster {
     member.process?.kill('killed', 0);
     member.disk.open((disk) => {
       if (disk instanceof Error) throw disk;
-      const claim = { chainId, floor: undefined, life: 1, nowMs: Math.floor(this.stage.wallMs) };
+      const claim = { chainId, floor: undefined, resetNumber: 1, nowMs: Math.floor(this.stage.wallMs) };
       const verdict = planReset(foldRecords(disk.records), claim);
       if (verdict.kind === 'refused') throw new Error(verdict.refusal.code);
       disk.append(verdict.records, () => this.#start(member));

@@ -37,12 +37,12 @@ export interface ApplyRequest extends PlanRequest {
   readonly keyring?: Keyring | undefined;
 }
 
-/** Changes nothing. @throws Problem, KeystoreError */
+/** Changes nothing. @throws Problem, Problem `key` */
 export async function planFile(context: ClusterContext, request: PlanRequest): Promise<Plan> {
   return (await begin(context, request)).planNow(false);
 }
 
-/** @returns the steps that were taken, and what is left. @throws Problem, KeystoreError, PkiError, MachineError */
+/** @returns the steps that were taken, and what is left. @throws Problem, Problem `key`, `certificate`, `machine` */
 export async function applyFile(context: ClusterContext, request: ApplyRequest): Promise<Plan> {
   const { session, relays, look, planNow } = await begin(context, request);
   const { offline, backups, chains, notify } = session.wanted;

@@ -38,7 +38,7 @@ export async function fetchNewBackups(session: Session): Promise<void> {
   }
 }
 
-/** @throws Problem `REFUSED`; BackupError, KeystoreError, MachineError */
+/** @throws Problem `REFUSED`, `backup`, `key`, `machine` */
 export async function fetchBackup(session: Session, cosigner: string): Promise<void> {
   const { backups } = session.wanted;
   const { name, text } = await session.host(cosigner).part(answerSchema, { do: 'backup' });

@@ -1,15 +1,18 @@
 /** Makes key shares and homes on this computer, and sends each machine only its own. */
 
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { refused } from '@quorumsign/base';
-import { type Delivery, dealingOf } from '@quorumsign/daemon/apply';
-import { loadFrost } from '@quorumsign/frost';
-import { type DealtKey, dealKey, parseChangeFile, renderChangeFile } from '@quorumsign/home';
-import { backupKeyProblem, chainFileName, writeShare } from '@quorumsign/home/keystore';
+import { APPLY_HEAD } from '@quorumsign/daemon/apply';
+import {
+  type DealtShares,
+  dealKey,
+  destroyShares,
+  packShares,
+  parseChangeFile,
+  renderChangeFile,
+  renderSettings,
+} from '@quorumsign/home';
+import { backupKeyProblem } from '@quorumsign/home/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import { stringify } from 'yaml';
 import { type Settings, serviceOf } from '../file/schema.js';
 import { owedKeys } from '../plan/keys.js';
 import { isWantedChange } from '../plan/members.js';
@@ -28,8 +31,7 @@ interface Dealing {
 }
 
 export function settingsText(settings: Settings): string {
-  const text = stringify(settings, { aliasDuplicateObjects: false, lineWidth: 0 });
-  return `# Written by quorumsign cluster apply. Edit the cluster's file, because the next run undoes changes here.\n${text}`;
+  return renderSettings(settings, APPLY_HEAD);
 }
 
 /** @throws as `deliver` */
@@ -59,17 +61,17 @@ export function assertNothingOwed({ observed: { seen } }: Session): void {
   }
 }
 
-/** No machine uses what it gets before all have theirs. @throws Problem; KeystoreError, PkiError, MachineError */
+/** No machine uses what it gets before all have theirs. @throws Problem; Problem `key`, `certificate`, `machine` */
 export async function deliver(session: Session, { epoch, keys: files, homes }: Dealing): Promise<void> {
   const { context, wanted, run } = session;
   assertNothingOwed(session);
   // The threshold is the file's. With one that a machine has named, a single share could be the key.
   const holders = { threshold: wanted.threshold, identifiers: epoch.members.map(({ identifier }) => identifier) };
-  const dealt = new Map<string, DealtKey>();
+  const dealt: DealtShares[] = [];
   try {
     for (const { keyId, keyFile, address } of files) {
-      const key = await dealKey({ keyFile, ...holders, epoch: epoch.number }, await loadFrost(), context);
-      dealt.set(keyId, key);
+      const key = await dealKey(context, { keyFile, ...holders, epoch: epoch.number });
+      dealt.push({ ...key, keyId });
       if (key.address !== address) throw refused(`${keyFile} has changed. Run this again`);
     }
     if (homes !== undefined && wanted.caKey === undefined) await makeCa(session);
@@ -79,11 +81,11 @@ export async function deliver(session: Session, { epoch, keys: files, homes }: D
         files: { config: settingsText(settings), ...(await issueCertificate(session, name)) },
       };
       const backup = (settings ?? session.seen(name)?.settings)?.keys?.backup ?? [];
-      const keys = await sharesOf(dealt, identifier, { recipient: recipientOf(session, name), backup });
+      const keys = await packShares(dealt, identifier, { recipient: recipientOf(session, name), backup });
       await session.host(name).change({ do: 'deliver', run, delivery: { epoch, keys, home } });
     }
   } finally {
-    for (const { shares } of dealt.values()) for (const share of shares) share.destroy();
+    destroyShares(dealt);
   }
   await session.look();
   for (const { name } of epoch.members) {
@@ -101,31 +103,6 @@ function recipientOf(session: Session, name: string): string | undefined {
   if (!isEncrypted) return undefined;
   if (backupKeyProblem(homeKey) === undefined) return homeKey;
   throw refused(`${name} names no key for its key shares. Upgrade it, or run quorumsign config check there`);
-}
-
-async function sharesOf(
-  dealt: ReadonlyMap<string, DealtKey>,
-  identifier: number,
-  { recipient, backup }: { readonly recipient: string | undefined; readonly backup: readonly string[] },
-): Promise<Delivery['keys']> {
-  // The keystore writes a share only as a file. The directory never has those of two cosigners.
-  const directory = await mkdtemp(join(tmpdir(), 'quorumsign-'));
-  const keys: Delivery['keys'] = [];
-  try {
-    for (const [keyId, { group, shares, address, sealedSeed: sealed }] of dealt) {
-      const own = shares.find((share) => share.identifier === identifier);
-      if (own === undefined) throw new Error(`expected a dealt share ${identifier}`);
-      await writeShare({ directory, chainId: keyId, recipient, backup }, group, own);
-      const read = (end: string) => readFile(join(directory, `${chainFileName(keyId)}.${end}`), 'base64');
-      const isEncrypted = recipient !== undefined;
-      const [publicPart, share] = [await read('json'), await read(isEncrypted ? 'age' : 'share')];
-      const sealedSeed = sealed && Buffer.from(sealed).toString('base64');
-      keys.push({ keyId, address, dealing: dealingOf(group), publicPart, share, isEncrypted, sealedSeed });
-    }
-    return keys;
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
 }
 
 /** The new home holds the change, so the next run finds it there. */

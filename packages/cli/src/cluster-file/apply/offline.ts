@@ -1,18 +1,10 @@
 /** The secrets that belong on no cosigner: the cluster's CA and the backup keys. None is written in the clear. */
 
 import { existsSync } from 'node:fs';
-import { lstat, realpath, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { refused } from '@quorumsign/base';
-import { readPemText, writeFreshFolder } from '@quorumsign/home';
-import {
-  removePrivate,
-  replaceOfflineKey,
-  replacePrivateFile,
-  sealOfflineKey,
-  syncFolder,
-  writePrivateFile,
-} from '@quorumsign/home/keystore';
+import { keepOutOfGit, readPemText, sealClearKey, writeFreshFolder } from '@quorumsign/home';
+import { sealOfflineKey, syncFolder, writePrivateFile } from '@quorumsign/home/keystore';
 import { type CertificateWithKey, createClusterAuthority, issueCosignerCertificate } from '@quorumsign/net/pki';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { offlineKeys } from '../file/schema.js';
@@ -22,7 +14,7 @@ import type { Session } from './session.js';
 
 /** Makes a directory beside a file that is in Git. One that exists is the operator's. */
 export async function makeIgnoredDirectory(directory: string): Promise<void> {
-  if (!existsSync(directory)) await replacePrivateFile(join(directory, '.gitignore'), '*\n');
+  if (!existsSync(directory)) await keepOutOfGit(directory);
 }
 
 export async function makeBackupKey({ wanted, keyring }: Session, name: string): Promise<void> {
@@ -50,22 +42,16 @@ export async function makeCa(session: Session): Promise<void> {
   session.wanted = { ...wanted, caKey: { file, isSealed: true } };
 }
 
-/** A killed run leaves each key in the clear, sealed, or both. The next one seals it again. */
 export async function sealKeys({ wanted, keyring }: Session): Promise<void> {
   const seal = await keyring.seal(wanted);
   for (const key of offlineKeys(wanted).filter(({ isSealed }) => !isSealed)) {
-    const text = await keyring.text(key);
     const { name = '', recipient } = wanted.backupKeys.find(({ file }) => file === key.file) ?? {};
     const file = recipient === undefined ? key.file : backupKeyFile(wanted.offline, name, recipient);
-    // A link may lead to a stick. The key is sealed there, and gets no copy on this computer.
-    const isLink = (await lstat(key.file)).isSymbolicLink();
-    await replaceOfflineKey(isLink ? await realpath(key.file) : file, text, seal);
-    keyring.remember(file, text);
-    if (file !== key.file) await (isLink ? rename(key.file, file) : removePrivate([key.file]));
+    keyring.remember(file, await sealClearKey(key.file, file, seal));
   }
 }
 
-/** The names come from the file, never from a machine. @throws Problem; KeystoreError, PkiError */
+/** The names come from the file, never from a machine. @throws Problem; Problem `key`, `certificate` */
 export async function issueCertificate(
   { context, keyring, wanted: { offline, cluster, pin, caKey } }: Session,
   cosigner: string,

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { refused } from '@quorumsign/base';
-import { fileProblem } from '@quorumsign/home';
+import { fileProblem, readReceivers } from '@quorumsign/home';
 import { writePrivateFile } from '@quorumsign/home/keystore';
 import { z } from 'zod';
 import { releaseOf } from '../file/schema.js';
@@ -18,14 +18,11 @@ import { issueCertificate, makeBackupKey, sealKeys } from './offline.js';
 import { makeSecret, trySecret } from './secret.js';
 import type { Session } from './session.js';
 import { activate } from './starts.js';
-import { carryTokens } from './tokens.js';
-
-export { LOOK_MS, WAIT_MS_MAX } from './starts.js';
 
 /** An archive has about 40 MB. */
 export const UPLOAD_MS_MAX = 8 * 60_000;
 
-/** @throws Problem, KeystoreError, PkiError, MachineError */
+/** @throws Problem, Problem `key`, `certificate`, `machine` */
 export async function perform(session: Session, step: Step): Promise<void> {
   const { run, wanted } = session;
   const host = (): Host => session.host(step.name);
@@ -95,4 +92,16 @@ export async function readArchive(archive: string): Promise<Buffer> {
   if (existsSync(sums) && !(await readFile(sums, 'utf8')).includes(line))
     throw refused(`${archive} does not have the checksum in ${sums}. Copy both again`);
   return content;
+}
+
+/** The URLs and tokens of `notify` travel through the standard input of the machine's program. */
+async function carryTokens(session: Session, step: Extract<Step, { kind: 'tokens' }>): Promise<void> {
+  const written = (await readReceivers('.', session.wanted.notify))
+    .filter(({ service }) => step.write.includes(service))
+    .map(({ service, ...found }) => {
+      if ('problem' in found) throw refused(`notify.${service}: ${found.problem}`);
+      return { service, secret: found.secret };
+    });
+  const tokens = [...written, ...step.remove.map((service) => ({ service }))];
+  await session.host(step.name).change({ do: 'tokens', run: session.run, tokens });
 }

@@ -1,16 +1,16 @@
 /** Makes the secret of a new home, and tries that of an existing one. */
 
 import { join } from 'node:path';
-import { refused } from '@quorumsign/base';
+import { isProblem, refused } from '@quorumsign/base';
 import { type PartRequest, PREPARED_KEY_FILE } from '@quorumsign/daemon/apply';
 import { passphraseCommandFor, releaseOf, serviceOf } from '../file/schema.js';
-import { type Host, MachineError } from '../machines/host.js';
+import type { Host } from '../machines/host.js';
 import type { Session } from './session.js';
 
 /** Where the Helm chart mounts it. */
 const POD_PASSPHRASE = '/run/quorumsign/passphrase';
 
-/** @throws MachineError */
+/** @throws Problem `machine` */
 export async function makeSecret({ wanted, run }: Session, host: Host): Promise<void> {
   const init = (file: string): string[] =>
     host.command(['keys', 'init', `--passphrase-file=${file}`, `--out=${join(host.home, PREPARED_KEY_FILE)}`]);
@@ -27,15 +27,15 @@ export async function makeSecret({ wanted, run }: Session, host: Host): Promise<
  * Opens the home's key as the next start would.
  *
  * @param command - a `keys.passphraseCommand` that is not written yet
- * @throws Problem `REFUSED`; MachineError
+ * @throws Problem `REFUSED`, `machine`
  */
 export async function trySecret(host: Host, command?: string[]): Promise<void> {
   if (serviceOf(host.entry) !== 'systemd') return;
   await asService(host, { do: 'try-secret', command }).catch((error: unknown) => {
-    if (!(error instanceof MachineError) || error.isAway) throw error;
+    if (!isProblem(error, 'MACHINE_FAILED')) throw error;
     const kept = command ? 'its keys.passphraseCommand was not changed' : 'it was not stopped. Keep it running';
     throw refused(
-      `${host.name} could not open its key shares at a start, so ${kept}. See docs/operation/machines.md#the-secret\n${error.reason}`,
+      `${host.name} could not open its key shares at a start, so ${kept}. See docs/operation/machines.md#the-secret\n${error.text}`,
     );
   });
 }

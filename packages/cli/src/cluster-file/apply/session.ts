@@ -1,7 +1,7 @@
 /** One run that changes machines. It has the lease of each, so that no second run works beside it. */
 
 import { hostname } from 'node:os';
-import { refused } from '@quorumsign/base';
+import { errnoOf, refused } from '@quorumsign/base';
 import { LEASE_MS } from '@quorumsign/daemon/apply';
 import type { ClusterContext } from '../context.js';
 import { type LocalReads, withLocalFiles } from '../file/load.js';
@@ -72,7 +72,7 @@ export class Session {
    * Takes the missing leases, in the order of the names, so that one of two runs gets them all.
    *
    * @returns whether it took any. Then the last observation may be out of date
-   * @throws Problem `REFUSED`; MachineError
+   * @throws Problem `REFUSED`, `machine`
    */
   async lock(): Promise<boolean> {
     const open = this.observed.seen.filter((each) => canChange(each) && each.lease?.run !== this.run);
@@ -112,6 +112,6 @@ function hasEnded(run: string): boolean {
     process.kill(Number(pid), 0);
     return false;
   } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'ESRCH';
+    return errnoOf(error) === 'ESRCH';
   }
 }

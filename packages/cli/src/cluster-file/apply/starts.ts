@@ -1,9 +1,8 @@
 /** Starts and restarts a cosigner. Settings with which it does not start are taken back. */
 
-import { messageOf, refused } from '@quorumsign/base';
+import { isProblem, messageOf, refused } from '@quorumsign/base';
 import { formerEntry } from '@quorumsign/daemon/apply';
 import { releaseOf } from '../file/schema.js';
-import { MachineError } from '../machines/host.js';
 import { SERVICE } from '../machines/service.js';
 import { differences } from '../plan/settings.js';
 import { settingsText } from './deliveries.js';
@@ -19,18 +18,18 @@ interface Start {
   readonly stopBySeconds?: number | undefined;
 }
 
-/** A cosigner that runs is not stopped if it could not start again. @throws Problem `REFUSED`; MachineError */
+/** A cosigner that runs is not stopped if it could not start again. @throws Problem `REFUSED`, `machine` */
 export async function assertStartsAgain(session: Session, name: string): Promise<void> {
   const host = session.host(name);
   await host.perform({ do: 'config check' }).catch(async (error: unknown) => {
-    if (!(error instanceof MachineError) || error.isAway) throw error;
+    if (!isProblem(error, 'MACHINE_FAILED')) throw error;
     const undone = await takeBack(session, name).catch(messageOf);
-    throw undone === undefined ? error : refused(`${error.message}\n${name} was not stopped. ${undone}`);
+    throw undone === undefined ? error : refused(`${name}: ${error.text}\n${name} was not stopped. ${undone}`);
   });
   await trySecret(host);
 }
 
-/** Returns when the cosigner answers. @throws Problem `REFUSED`; MachineError */
+/** Returns when the cosigner answers. @throws Problem `REFUSED`, `machine` */
 export async function activate(session: Session, start: Start): Promise<void> {
   if (await comesUp(session, start)) return;
   const { name } = start;

@@ -58,10 +58,10 @@ interface Found {
   readonly members: readonly string[];
 }
 
-/** @throws Problem `WOULD_OVERWRITE`, `REFUSED`, `CONFIG`; MachineError */
+/** @throws Problem `WOULD_OVERWRITE`, `REFUSED`, `CONFIG`, `machine` */
 export async function initFile(context: ClusterContext, request: InitRequest): Promise<void> {
   const { file, version, from } = request;
-  if (existsSync(file)) throw new Problem({ code: 'WOULD_OVERWRITE', path: file });
+  if (existsSync(file)) throw new Problem('WOULD_OVERWRITE', `${file} exists`);
   const sshConfig = request.sshConfig && resolve(request.sshConfig);
   const hosts = from
     .map((way) => ({ ...way, address: '' }))

@@ -5,10 +5,9 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { refused } from '@quorumsign/base';
 import { tokenDigest } from '@quorumsign/daemon/apply';
-import { loadFrost } from '@quorumsign/frost';
 import {
+  addressOfKeyFile,
   CONFIG_BYTES_MAX,
-  dealKey,
   type HomeContext,
   listBackups,
   parseWritten,
@@ -57,12 +56,12 @@ export async function loadFile(path: string): Promise<Wanted> {
   };
 }
 
-/** Finds out whose keys the key files are. @throws KeystoreError */
+/** Finds out whose keys the key files are. @throws Problem `key` */
 export async function withAddresses(context: HomeContext, wanted: Wanted): Promise<Wanted> {
   const addresses = new Map<string, string>();
   for (const { chainId, keyFile } of wanted.chains) {
     if (keyFile === undefined || !existsSync(keyFile)) continue;
-    addresses.set(chainId, await addressIn(context, keyFile));
+    addresses.set(chainId, await addressOfKeyFile(context, keyFile));
   }
   return { ...wanted, addresses };
 }
@@ -73,13 +72,6 @@ export async function withTokens(wanted: Wanted): Promise<Wanted> {
     'problem' in each ? each : { service: each.service, digest: tokenDigest(each.secret) },
   );
   return { ...wanted, tokens };
-}
-
-/** A trial split finds a damaged file before any machine is changed. @throws KeystoreError */
-export async function addressIn(context: HomeContext, keyFile: string): Promise<string> {
-  const trial = await dealKey({ keyFile, threshold: 2, identifiers: [1, 2], epoch: 1 }, await loadFrost(), context);
-  for (const share of trial.shares) share.destroy();
-  return trial.address;
 }
 
 /** A command reads only what it needs, so that no other file, and no disk that hangs, can stop it. */

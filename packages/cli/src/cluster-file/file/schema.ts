@@ -9,6 +9,7 @@ import {
   peerAddress,
   type RpcConfig,
   type Service,
+  type Settings,
   type StoredBackup,
   thresholdProblem,
   typedNameProblem,
@@ -134,8 +135,7 @@ export const clusterSchema = fields.superRefine((file, context) => {
 export type ClusterFile = z.input<typeof fields>;
 export type CosignerEntry = ClusterFile['cosigners'][number];
 export type RelayEntry = z.input<typeof relay>;
-/** A quorumsign.yaml as it is written, without defaults. */
-export type Settings = z.input<typeof configSchema>;
+export type { Settings };
 export type Endpoint = string | RpcConfig;
 
 /** A private key in `offline`. */
@@ -168,6 +168,9 @@ export interface Wanted extends ClusterFile {
   /** By relay: the id that its machine has named in this run. */
   readonly relayIds?: ReadonlyMap<string, string>;
 }
+
+/** As much of `Wanted` as the settings of a cosigner follow from. `cluster create` has only the file. */
+export type Described = ClusterFile & Partial<Pick<Wanted, 'backupKeys' | 'hasClearShares' | 'relayIds'>>;
 
 export function clusterJsonSchema(): object {
   return z.toJSONSchema(fields, { io: 'input', unrepresentable: 'any', target: 'draft-7' });
@@ -227,4 +230,13 @@ export function passphraseCommandFor(
   entry: CosignerEntry,
 ): string[] | undefined {
   return entry.settings?.keys?.passphraseCommand ?? settings?.keys?.passphraseCommand;
+}
+
+/** The oldest one that this command works with. */
+export const OLDEST_RELEASE: string = '0.4.0';
+
+/** Each is a version, or the name of a release. False if one has no version. */
+export function isOlder(one: string, other: string): boolean {
+  const [a, b] = [one, other].map((text) => /\d+\.\d+\.\d+/.exec(text)?.[0]);
+  return a !== undefined && b !== undefined && a.localeCompare(b, 'en', { numeric: true }) < 0;
 }

@@ -3,22 +3,11 @@
  * own there. Only this file turns a request into flags, or reads what a command has printed.
  */
 
-import { type Operation, parseJson, type Reply, type Request } from '@quorumsign/daemon/channel';
 import { z } from 'zod';
+import { parseJson, type Reply, type Request } from '../../channel/messages.js';
+import { dashed, type Values } from '../../command-table/fields.js';
+import { rowOf } from '../../command-table/table.js';
 import type { Outcome } from './run-here.js';
-
-/** The field that is the command's argument. */
-const ARGUMENTS: Readonly<Partial<Record<Operation['do'], string>>> = {
-  explain: 'height',
-  pause: 'chainId',
-  resume: 'chainId',
-  'state allow-jump': 'chainId',
-  'state reset': 'chainId',
-  'leader transfer': 'name',
-  'members apply': 'change',
-};
-/** These fields have the text of a file. */
-const FILES: readonly string[] = ['state', 'sealed', 'change'];
 
 /** @param givenMs - when the operator gave the command */
 export function commandOf(
@@ -27,19 +16,21 @@ export function commandOf(
 ): { readonly args: string[]; readonly stdin: string | undefined } {
   if ('part' in request)
     return { args: ['--output=json', 'cluster', 'part', '/dev/stdin'], stdin: JSON.stringify(request.part) };
-  const { do: name, ...fields } = request.operation;
+  const operation: Values = request.operation;
+  const { name, input = {}, local } = rowOf(operation);
   const [flags, last]: [string[], string[]] = [[], []];
   let stdin: string | undefined;
-  for (const [field, given] of Object.entries(fields)) {
+  for (const [key, { isSentAsText, isArgument }] of Object.entries(input)) {
+    const given = operation[key];
     if (given === undefined || given === false) continue;
-    if (FILES.includes(field)) stdin = String(given);
-    const flag = `--${field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    for (const value of FILES.includes(field) ? ['/dev/stdin'] : [given].flat())
-      if (field === ARGUMENTS[name]) last.push('--', String(value));
-      else flags.push(value === true ? flag : `${flag}=${value}`);
+    if (isSentAsText) stdin = String(given);
+    for (const value of isSentAsText ? ['/dev/stdin'] : [given].flat())
+      if (isArgument) last.push(String(value));
+      else flags.push(value === true ? `--${dashed(key)}` : `--${dashed(key)}=${value}`);
   }
-  if (name === 'resume' && givenMs !== undefined) flags.push(`--given-at=${new Date(givenMs).toISOString()}`);
-  return { args: [`--output=${request.output}`, '--yes', ...name.split(' '), ...flags, ...last], stdin };
+  if (local?.givenAt && givenMs !== undefined) flags.push(`--given-at=${new Date(givenMs).toISOString()}`);
+  if (last.length > 0) flags.push('--', ...last);
+  return { args: [`--output=${request.output}`, '--yes', ...name.split(' '), ...flags], stdin };
 }
 
 export function replyOf({ code, stdout, stderr }: Outcome, onSays?: (text: string) => void): Reply {

@@ -11,7 +11,7 @@ import {
   type Reply,
   type Request,
   readLines,
-} from '@quorumsign/daemon/channel';
+} from '../../channel/messages.js';
 import { NO_ANSWER, type Outcome } from './run-here.js';
 import { MARK } from './shell.js';
 

@@ -1,21 +1,21 @@
 /** The `quorumsign` command of one cosigner, run as the user of its home. Every answer is checked. */
 
+import { Problem } from '@quorumsign/base';
 import type { PartRequest } from '@quorumsign/daemon/apply';
-import { type Operation, outlastsCaller, parseJson, type Reply, type Request } from '@quorumsign/daemon/channel';
 import { z } from 'zod';
+import { outlastsCaller, parseJson, type Reply, type Request } from '../../channel/messages.js';
+import type { Operation } from '../../command-table/table.js';
 import { type CosignerEntry, serviceOf } from '../file/schema.js';
 import { commandOf, replyOf } from './as-command.js';
 import type { CallOptions, Channel, Cut } from './channel.js';
+import { machineProblem } from './failure.js';
 import { type Machine, NO_ANSWER, type Outcome, type RunOptions } from './machine.js';
-import { MachineError } from './machine-error.js';
 import { SCRIPTS } from './scripts.js';
 import { PROGRAM, SERVICE, SERVICE_HOME } from './service.js';
 import { inShell, withoutGreeting } from './shell.js';
 
 /** Above the longest wait of a command for its cosigner. */
 const COMMAND_MS_MAX = 90_000;
-
-export { MachineError };
 
 export interface Asked extends Reply {
   /** What is known of a request that got no reply. */
@@ -58,14 +58,14 @@ export class Host {
     return { ...outcome, stdout: withoutGreeting(outcome.stdout) };
   }
 
-  /** @returns the output. @throws MachineError */
+  /** @returns the output. @throws Problem `machine` */
   async must(argv: readonly string[], options?: Partial<RunOptions>): Promise<string> {
     const outcome = await this.run(argv, options);
     if (outcome.code === 0) return outcome.stdout;
-    throw MachineError.of(this.name, replyOf(outcome));
+    throw machineProblem(this.name, replyOf(outcome));
   }
 
-  /** @throws MachineError */
+  /** @throws Problem `machine` */
   script(name: keyof typeof SCRIPTS, args: readonly string[], options?: Partial<RunOptions>): Promise<string> {
     return this.must(inShell(name, SCRIPTS[name], args), options);
   }
@@ -119,39 +119,40 @@ export class Host {
   async #succeed(request: Request, signal?: AbortSignal): Promise<Reply> {
     const reply = await this.call(request, { signal });
     if (reply.code === 0) return reply;
-    throw MachineError.of(this.name, reply);
+    throw machineProblem(this.name, reply);
   }
 
-  /** @returns what the command would print. @throws MachineError */
+  /** @returns what the command would print. @throws Problem `machine` */
   async perform(operation: Operation): Promise<string> {
     return (await this.#succeed({ operation, output: 'text' })).text;
   }
 
-  /** @throws MachineError */
+  /** @throws Problem `machine` */
   async ask<T>(schema: z.ZodType<T>, operation: Operation): Promise<T> {
     return this.check(schema, (await this.#succeed({ operation, output: 'json' })).result);
   }
 
-  /** @throws MachineError */
+  /** @throws Problem `machine` */
   async part<T>(schema: z.ZodType<T>, part: PartRequest, signal?: AbortSignal): Promise<T> {
     return this.check(schema, (await this.#succeed({ part }, signal)).result);
   }
 
-  /** @throws MachineError */
+  /** @throws Problem `machine` */
   async change(request: PartRequest): Promise<void> {
     await this.part(z.object({}), request);
   }
 
-  /** @throws MachineError */
+  /** @throws Problem `machine` */
   parse<T>(schema: z.ZodType<T>, text: string): T {
     return this.check(schema, parseJson(z.unknown(), text));
   }
 
-  /** @throws MachineError */
+  /** @throws Problem `machine` */
   check<T>(schema: z.ZodType<T>, result: unknown): T {
     const checked = schema.safeParse(result);
     if (checked.success) return checked.data;
-    const stderr = 'Its answer cannot be read. Check that it runs this release';
-    throw new MachineError(this.name, { code: 1, stdout: '', stderr });
+    throw new Problem('MACHINE_FAILED', 'Its answer cannot be read. Check that it runs this release', {
+      place: this.name,
+    });
   }
 }

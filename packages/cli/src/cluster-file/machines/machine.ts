@@ -1,9 +1,11 @@
 /** Runs a program on a cosigner's machine: through the operator's own ssh, through kubectl, or here. */
 
+import { spawn } from 'node:child_process';
+import { mkdtemp } from 'node:fs/promises';
+import { Socket } from 'node:net';
 import type { CosignerEntry, Wanted } from '../file/schema.js';
 import { type Channel, ProcessChannel } from './channel.js';
 import { NO_ANSWER, type Outcome, type RunOptions, runHere } from './run-here.js';
-import { shareLogin } from './shared-login.js';
 
 export { NO_ANSWER, type Outcome, type RunOptions };
 
@@ -14,6 +16,10 @@ export interface Machine {
   /** Starts a program that serves requests. */
   open(argv: readonly string[]): Promise<Channel>;
 }
+
+const CONFIG_MS_MAX = 10_000;
+/** The open login is as good as the key. Its input closes when this process ends, also after SIGKILL. */
+const LOG_OUT = 'read -r _; ssh -F none -S "$1/login" -O exit unused; rm -rf "$1"';
 
 /** A login lasts as long as this process, so a recovery and the `apply` that finishes it share one. */
 const logins = new Map<string, Promise<string[]>>();
@@ -64,4 +70,32 @@ export function commandLine(
 /** ssh hands one line to the login shell. Inside quotes, fish still reads a backslash, and tcsh a `!`. */
 function quote(text: string): string {
   return `'${text.replace(/['\\!]/g, (mark) => `'\\${mark}'`)}'`;
+}
+
+/**
+ * All commands of a run share one ssh login for each machine. A firewall may allow only a few logins, and
+ * a hardware token needs a touch for each.
+ *
+ * @param line - of the first ssh command. With -G, ssh only prints its settings for it
+ * @returns further options for ssh; none if the operator's own settings share connections
+ */
+async function shareLogin([ssh = '', ...args]: readonly string[]): Promise<string[]> {
+  const { stdout } = await runHere([ssh, '-G', ...args], { timeoutMs: CONFIG_MS_MAX });
+  if (!/^controlmaster false$/m.test(stdout) || /^controlpath /m.test(stdout)) return [];
+  // TMPDIR may be too long for a socket. Without a directory, each command logs in by itself.
+  const directory = await mkdtemp('/tmp/quorumsign-ssh-').catch(() => undefined);
+  if (directory === undefined) return [];
+  const guard = spawn('sh', ['-c', LOG_OUT, 'sh', directory], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  if (!(await new Promise((resolve) => guard.on('spawn', () => resolve(true)).on('error', () => resolve(false)))))
+    return [];
+  guard.unref();
+  if (guard.stdin instanceof Socket) guard.stdin.unref();
+  // A dead connection must end, so that the next command logs in anew.
+  const options = [
+    'ControlMaster=auto',
+    `ControlPath=${directory}/login`,
+    'ControlPersist=10m',
+    'ServerAliveInterval=5',
+  ];
+  return options.flatMap((option) => ['-o', option]);
 }

@@ -1,7 +1,7 @@
 /** Runs a program on this computer to its end, such as ssh with one of root's scripts. */
 
 import { execFile } from 'node:child_process';
-import { LINE_CHARACTERS_MAX as ANSWER_BYTES_MAX } from '@quorumsign/daemon/channel';
+import { LINE_CHARACTERS_MAX as ANSWER_BYTES_MAX } from '../../channel/messages.js';
 
 /** The exit code of ssh for its own errors. Here it is also that of any program that gives no answer. */
 export const NO_ANSWER = 255;

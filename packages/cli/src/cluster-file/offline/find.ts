@@ -2,20 +2,13 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf, readInput } from '@quorumsign/base';
-import {
-  backupKeyProblem,
-  KEY_FILE_BYTES_MAX,
-  openOfflineKey,
-  parseBackupKey,
-  unsealFile,
-} from '@quorumsign/home/keystore';
+import { isMissing, messageOf, readInput } from '@quorumsign/base';
+import { filesWithClearKeys, recipientOfClearKey } from '@quorumsign/home';
+import { backupKeyProblem, KEY_FILE_BYTES_MAX, readKeyText, unsealFile } from '@quorumsign/home/keystore';
 import type { OfflineFile, Wanted } from '../file/schema.js';
 
 /** It begins with the name of a cosigner, and so never with the dot of a Mac's `._` file. */
 const BACKUP_KEY = /^([A-Za-z0-9][\w.-]*)-backup(?:-(\w+))?\.key$/;
-/** `offline` may name a whole stick. */
-const FILES_MAX = 1000;
 
 export const NO_PASSPHRASE = { passphrase: async (): Promise<undefined> => undefined };
 
@@ -34,7 +27,7 @@ export async function findOfflineKeys(
 ): Promise<Pick<Wanted, 'caKey' | 'backupKeys' | 'unusable' | 'clearCopies'>> {
   const unusable: string[] = [];
   const passOver = (error: unknown): undefined => {
-    if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) unusable.push(messageOf(error));
+    if (!isMissing(error)) unusable.push(messageOf(error));
   };
   const backupKeys: Wanted['backupKeys'][number][] = [];
   for (const found of (await readdir(offline).catch(passOver))?.sort() ?? []) {
@@ -43,31 +36,14 @@ export async function findOfflineKeys(
     const key = await look(join(offline, found)).catch(passOver);
     if (key?.isSealed) backupKeys.push({ ...key, name, recipient: backupKeyProblem(named) ? undefined : named });
     else if (key !== undefined) {
-      const clear = await readKeyText(key.file)
-        .then((text) => parseBackupKey(key.file, text))
-        .catch(passOver);
-      if (clear !== undefined) backupKeys.push({ ...key, name, recipient: clear.recipient });
+      const recipient = await recipientOfClearKey(key.file).catch(passOver);
+      if (recipient !== undefined) backupKeys.push({ ...key, name, recipient });
     }
   }
   const clearCopies = (await filesWithClearKeys(offline)).filter(
     (file) => !backupKeys.some((key) => key.file === file),
   );
   return { caKey: await look(caKeyFile(offline)).catch(passOver), backupKeys, unusable, clearCopies };
-}
-
-async function filesWithClearKeys(offline: string): Promise<string[]> {
-  const found: string[] = [];
-  for (const name of (await readdir(offline, { recursive: true }).catch(() => [])).sort().slice(0, FILES_MAX)) {
-    const file = join(offline, name);
-    const isFile = (await stat(file).catch(() => undefined))?.isFile();
-    if (isFile && (await readKeyText(file).catch(() => '')).includes('AGE-SECRET-KEY-1')) found.push(file);
-  }
-  return found;
-}
-
-/** Whatever its mode is: a sealed key needs none, and a clear one that others can read must be sealed all the more. */
-export async function readKeyText(file: string, passphrase?: string): Promise<string> {
-  return String(await openOfflineKey(file, await readInput(file, KEY_FILE_BYTES_MAX), async () => passphrase));
 }
 
 /** @returns undefined for a directory, and for a pipe, which would wait for ever */

@@ -7,20 +7,19 @@
 
 import { realpath } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { messageOf, refused } from '@quorumsign/base';
+import { isProblem, messageOf, refused } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
+import { ASK_AT_TERMINAL, findOfflinePassphrase, isInside, type OpenedBackup, openBackup } from '@quorumsign/home';
 import {
-  ASK_AT_TERMINAL,
-  BackupError,
-  findOfflinePassphrase,
-  isInside,
-  type OpenedBackup,
-  openBackup,
-} from '@quorumsign/home';
-import { GIVE_OFFLINE_PASSPHRASE, type HomeKey, type OfflineSeal, parseBackupKey } from '@quorumsign/home/keystore';
+  GIVE_OFFLINE_PASSPHRASE,
+  type HomeKey,
+  type OfflineSeal,
+  parseBackupKey,
+  readKeyText,
+} from '@quorumsign/home/keystore';
 import type { ClusterContext } from '../context.js';
 import { type OfflineFile, offlineKeys, type Wanted } from '../file/schema.js';
-import { NO_PASSPHRASE, readKeyText } from './find.js';
+import { NO_PASSPHRASE } from './find.js';
 
 export class Keyring {
   readonly #context: ClusterContext;
@@ -80,7 +79,7 @@ export class Keyring {
     this.#texts.set(file, text);
   }
 
-  /** @throws Problem `REFUSED`; KeystoreError */
+  /** @throws Problem `REFUSED`, `key` */
   async text({ file, isSealed }: OfflineFile): Promise<string> {
     const text = this.#texts.get(file) ?? (isSealed ? undefined : await readKeyText(file));
     if (text !== undefined) return text;
@@ -99,7 +98,7 @@ export class Keyring {
       try {
         return { key, content: await openBackup(file, { ...key, ...NO_PASSPHRASE }, await loadFrost()) };
       } catch (error) {
-        if (!(error instanceof BackupError && error.detail.code === 'BACKUP_WRONG_KEY')) throw error;
+        if (!isProblem(error, 'BACKUP_WRONG_KEY')) throw error;
       }
     }
     return undefined;

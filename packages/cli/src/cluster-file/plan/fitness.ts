@@ -1,7 +1,6 @@
 /** Whether a machine can take the release, and whether its cosigner could start again. */
 
-import { isOlder, OLDEST_RELEASE } from '../file/releases.js';
-import { passphraseCommandFor, type Release, releaseOf, type Wanted } from '../file/schema.js';
+import { isOlder, OLDEST_RELEASE, passphraseCommandFor, type Release, releaseOf, type Wanted } from '../file/schema.js';
 import type { Draft, Fitness, Seen } from './types.js';
 
 /** The first with LoadCredential=. */

@@ -4,8 +4,8 @@ import { passphraseCommandFor, serviceOf } from '../file/schema.js';
 import { newChainProblems } from './endpoints.js';
 import { dealText, keyProblem } from './keys.js';
 import { GIVE_PASSPHRASE } from './offline.js';
-import { firstEpoch, sharesCa } from './refusals.js';
-import { emptySettings, settingsFor } from './settings.js';
+import { sharesCa } from './refusals.js';
+import { firstEpoch, firstSettings, settingsFor } from './settings.js';
 import type { Draft, Seen, Step } from './types.js';
 
 export function acceptHome(name: string): Step {
@@ -32,8 +32,8 @@ export function planSecrets({ wanted, steps, notes }: Draft, machines: readonly 
 }
 
 export function lacksBackupKey({ wanted }: Draft, { entry, settings }: Seen): boolean {
-  const present = settings ?? emptySettings(wanted, entry, firstEpoch(wanted));
-  return settingsFor(wanted, entry, present, []).keys?.backup?.length === 0;
+  const { keys } = settings ? settingsFor(wanted, entry, settings, []) : firstSettings(wanted, entry, []);
+  return keys?.backup?.length === 0;
 }
 
 /** No machine that has answered has a store. */
@@ -57,9 +57,7 @@ export function planNewCluster(draft: Draft): void {
   const chainIds = wanted.chains.flatMap(({ chainId, key, keyOf }) => (key || keyOf ? [] : chainId));
   refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []), ...newChainProblems(wanted, []));
   const epoch = firstEpoch(wanted);
-  const homes = wanted.cosigners.map((entry) =>
-    settingsFor(wanted, entry, emptySettings(wanted, entry, epoch), chainIds),
-  );
+  const homes = wanted.cosigners.map((entry) => firstSettings(wanted, entry, chainIds));
   const text = ['make the CA, and give each cosigner its home', ...dealText(wanted, chainIds)].join('\n');
   planSecrets(draft, seen);
   steps.push({ kind: 'deal', name: '', text, epoch, chainIds, homes });

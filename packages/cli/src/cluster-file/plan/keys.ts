@@ -7,6 +7,7 @@ import type { Wanted } from '../file/schema.js';
 import { awaitedOfAll, hasWholeQuorum } from './quorum.js';
 import { isSameEpoch } from './refusals.js';
 import type { Draft, Epoch, Seen, Step } from './types.js';
+import { isPlanned } from './types.js';
 
 export function keyProblem({ addresses, chains }: Wanted, chainId: string): string | undefined {
   if (addresses.has(chainId)) return undefined;
@@ -48,15 +49,18 @@ export function planDelivered({ seen, steps, refusals }: Draft, epoch: Epoch): v
   }
 }
 
+/** The ids of the keys that a home has when the steps so far are done. */
+export function keysThen(draft: Draft, { name, keys, delivery }: Seen): string[] {
+  const accepted = isPlanned(draft, name, 'accept') ? (delivery?.keys ?? []) : [];
+  return [...keys, ...accepted].map(({ keyId }) => keyId);
+}
+
 /** @returns the chains of which a machine has a key share when these steps are done */
 export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine: Seen) => string[] {
   const { wanted, seen, steps, refusals, later } = draft;
   const inUse = seen.filter((each) => isSameEpoch(each.epoch, epoch)).flatMap(({ keys }) => keys);
-  const keysOf = (machine: Seen): string[] => {
-    const accepts = steps.some(({ kind, name }) => kind === 'accept' && name === machine.name);
-    const own = [...machine.keys, ...((accepts && machine.delivery?.keys) || [])];
-    return (isSameEpoch(machine.epoch, epoch) ? own : inUse).map(({ keyId }) => keyId);
-  };
+  const keysOf = (machine: Seen): string[] =>
+    isSameEpoch(machine.epoch, epoch) ? keysThen(draft, machine) : inUse.map(({ keyId }) => keyId);
   const chainIds: string[] = [];
   for (const { chainId, key, keyOf } of wanted.chains) {
     if (key || keyOf) continue;
@@ -96,4 +100,29 @@ export function planGenerated(draft: Draft): void {
     if (isOpen) later.push(`When every cosigner lists ${chainId}, run quorumsign keys generate for it on one`);
     else steps.push({ kind: 'generate', name: names[0] ?? '', text, chainId, waitsFor: awaitedOfAll(draft, names) });
   }
+}
+
+/**
+ * Finds a keyFile that has another key than the cluster. After a move or a rotation, that is a node's
+ * dummy key or an old one. But it may be the validator's only real key, which the operator is about
+ * to destroy. It holds back no step either way.
+ */
+export function planOtherKeys({ wanted, seen, later, notes, otherKeys }: Draft): void {
+  for (const { chainId, keyFile } of wanted.chains) {
+    const given = wanted.addresses.get(chainId);
+    const own = seen.flatMap(({ keys }) => keys).find(({ keyId, address }) => keyId === chainId && address !== given);
+    if (given === undefined || own === undefined) continue;
+    otherKeys.push(chainId);
+    (isInService(seen, chainId) ? notes : later).push(
+      `The cluster has the key ${own.address} for ${chainId}. ${keyFile} is another key, and is not used: ${given}. ` +
+        'If your validator has that address, KEEP THE FILE, and follow docs/operation/one-file.md#the-wrong-key-was-split. ' +
+        "If it is an old key or a node's dummy key, take the line keyFile out",
+    );
+  }
+}
+
+/** The operator has resumed the chain, and no endpoint misses the cluster's key in the active set. */
+function isInService(seen: readonly Seen[], chainId: string): boolean {
+  const views = seen.flatMap(({ status }) => status?.chains.find((each) => each.chainId === chainId) ?? []);
+  return views.some(({ pause }) => !pause) && views.every(({ onChain }) => onChain?.active !== false);
 }

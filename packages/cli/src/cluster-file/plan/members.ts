@@ -7,9 +7,8 @@ import { leavers, serviceOf, type Wanted } from '../file/schema.js';
 import { plainEndpoints } from './endpoints.js';
 import { lacksBackupKey, planSecrets, startStep } from './homes.js';
 import { GIVE_PASSPHRASE } from './offline.js';
-import { awaitedLinks, hasWholeQuorum } from './quorum.js';
-import { firstEpoch } from './refusals.js';
-import { emptySettings, isSame, settingsFor } from './settings.js';
+import { awaitedLinks, hasWholeQuorum, isLinked } from './quorum.js';
+import { firstSettings, isSame } from './settings.js';
 import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
 import { neverMet, otherChangeText, planOpenings, planWithdrawals } from './unfinished.js';
 import { planSettings } from './upkeep.js';
@@ -176,8 +175,7 @@ function planNewcomers(
       refusals.push(
         `${entry.home} of ${name} is empty. Correct the path, or make its home with members change ${change.add.includes(name) ? '--add' : '--renew'}: ${BY_HAND}`,
       );
-    const present = { ...emptySettings(wanted, entry, firstEpoch(wanted)), chains };
-    const settings = settingsFor({ ...wanted, chains: listed }, entry, present, []);
+    const settings = firstSettings({ ...wanted, chains: listed }, entry, [], chains);
     const text = `make its home, as ${change.add.includes(name) ? 'a new member' : 'a member that has lost its disk'}`;
     steps.push({ kind: 'admit', name, text, change, settings, waitsFor });
   }
@@ -211,7 +209,7 @@ function* problems({ wanted, seen }: Draft, difference: Difference, newcomers: r
   if (from.members.length - remove.length - renew.length < from.threshold)
     yield `Fewer than ${from.threshold} members would keep their homes. Replace one at a time${remove.length > 0 ? `: put ${remove.length > 1 ? 'one of ' : ''}${remove.join(', ')} back into the file, if it still has its home` : ''}. If the homes are lost, see docs/operation/when-too-few-are-left.md`;
   for (const { name } of newcomers.filter(({ hasStore }) => !hasStore))
-    if (seen.some(({ status }) => status?.peers.some((peer) => peer.name === name && peer.connected)))
+    if (seen.some(({ status }) => isLinked(status, name)))
       yield `The machine of ${name} is empty, but the others are connected with ${name}. Correct its entry`;
   for (const { name, entry, epoch } of seen) {
     const [now, own] = [from, epoch].map((each) => each?.members.find((member) => member.name === name));

@@ -4,13 +4,12 @@ import { tokenPath } from '@quorumsign/daemon/apply';
 import { receiverEntries, SERVICES, type Service } from '@quorumsign/home';
 import { serviceOf } from '../file/schema.js';
 import { differences, notifyFor } from './settings.js';
-import type { Draft, Seen } from './types.js';
+import { type Draft, isPlanned, type Seen } from './types.js';
 
 export function planNotify(draft: Draft, machine: Seen): void {
   const { wanted, steps, later, notes, refusals } = draft;
   const { name, entry, settings, tokens = {} } = machine;
-  const getsHome = steps.some((step) => step.name === name && ['start', 'admit'].includes(step.kind));
-  if (!machine.hasStore && !getsHome) return;
+  if (!machine.hasStore && !isPlanned(draft, name, 'start', 'admit')) return;
   const notify = notifyFor(wanted, entry);
   const isHelm = serviceOf(entry) === 'helm';
   if (isHelm && notify && settings && differences(settings, { ...settings, notify }).changed.length > 0)

@@ -25,6 +25,14 @@ export function clearCopyTexts({ clearCopies = [] }: Wanted): string[] {
   );
 }
 
+/** The directory may be put away on purpose, so this holds back no step. */
+export function planMissingKeys({ wanted, steps, notes }: Draft): void {
+  if (offlineKeys(wanted).length > 0 || steps.some(({ kind }) => kind === 'backup-key')) return;
+  notes.push(
+    `Neither the CA nor a backup key is in ${wanted.offline}. Make sure that you have them elsewhere: new certificates and a recovery need them`,
+  );
+}
+
 /** It comes last, so that a stick which is read-only keeps no machine waiting. */
 export function planSeal({ wanted, options, steps, later, notes }: Draft): void {
   notes.push(...wanted.unusable.map((problem) => `This is not used: ${problem}`));

@@ -11,11 +11,10 @@ import { serviceOf, type Wanted } from '../file/schema.js';
 import { newChainProblems } from './endpoints.js';
 import { fitnessProblems, isLost, planCredential } from './fitness.js';
 import { acceptHome, awaitsFirstHome, lacksBackupKey, planNewCluster, planPin, startStep } from './homes.js';
-import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
+import { acceptShares, keysThen, planDelivered, planGenerated, planKeys, planOtherKeys } from './keys.js';
 import { planMembers } from './members.js';
 import { planNotify } from './notify.js';
-import { GIVE_PASSPHRASE, planSeal } from './offline.js';
-import { planOtherKeys } from './other-keys.js';
+import { GIVE_PASSPHRASE, planMissingKeys, planSeal } from './offline.js';
 import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
@@ -102,6 +101,7 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
   const unfinished = seen.filter((each) => awaitsFirstHome(each, newest));
   steps.push(...unfinished.map(({ name }) => acceptHome(name)));
   planPin(draft);
+  planMissingKeys(draft);
   planDelivered(draft, epoch);
   const members = seen.filter((each) => each.epoch !== undefined);
   draft.refusals.push(
@@ -137,13 +137,8 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
 
 /** Its settings or its certificate may be why it does not run, so they come first. */
 function planStart(draft: Draft, machine: Seen, epoch: Epoch): void {
-  const { name, entry, keys, delivery } = machine;
-  const accepts = draft.steps.some((step) => step.kind === 'accept' && step.name === name);
-  planSettings(
-    draft,
-    machine,
-    [...keys, ...((accepts && delivery?.keys) || [])].map(({ keyId }) => keyId),
-  );
+  const { name, entry } = machine;
+  planSettings(draft, machine, keysThen(draft, machine));
   planCertificate(draft, machine);
   if (isLost(machine)) return;
   const behind =

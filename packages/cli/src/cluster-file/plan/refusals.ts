@@ -1,10 +1,9 @@
 /** Finds the machines and files with which nothing may be done. */
 
 import { parseConfig } from '@quorumsign/home';
-import { isOlder } from '../file/releases.js';
-import { releaseOf, type Wanted } from '../file/schema.js';
+import { isOlder, releaseOf, type Wanted } from '../file/schema.js';
 import { hasWholeQuorum } from './quorum.js';
-import { emptySettings, isSame, settingsFor } from './settings.js';
+import { firstSettings, isSame } from './settings.js';
 import type { Epoch, Seen } from './types.js';
 
 /** Whether each entry leads to a machine of its own, with that cosigner of this cluster. */
@@ -75,19 +74,13 @@ export function settingsProblems(wanted: Wanted): string[] {
   const ids = wanted.chains.map(({ chainId }) => chainId);
   return wanted.cosigners.flatMap((entry) => {
     try {
-      const settings = settingsFor(wanted, entry, emptySettings(wanted, entry, firstEpoch(wanted)), ids);
-      parseConfig(JSON.stringify(settings), '');
+      parseConfig(JSON.stringify(firstSettings(wanted, entry, ids)), '');
       return [];
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       return `The settings of ${entry.name} would not be valid: ${error.message.replace(/^(CONFIG: )?:\d+:\d+: /gm, '')}`;
     }
   });
-}
-
-export function firstEpoch({ threshold, cosigners }: Wanted): Epoch {
-  const members = cosigners.map(({ name, address }, at) => ({ name, identifier: at + 1, address }));
-  return { number: 1, name: '', threshold, members };
 }
 
 /** In the first epoch, each home may dial the others at addresses of its own. */

@@ -5,16 +5,14 @@
 
 import { tokenPath } from '@quorumsign/daemon/apply';
 import { configSchema, peerListenOf, withReceiverFiles } from '@quorumsign/home';
-import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
+import type { CosignerEntry, Described, Settings } from '../file/schema.js';
 import { withRelays } from '../relays/plan/nodes.js';
 import { endpointsFor, givenEndpoints } from './endpoints.js';
 import type { Epoch } from './types.js';
 
-export { NEED_A_RESTART } from '@quorumsign/daemon/apply';
-
 /** @param keyed - the chains of which the home has a key share by then. A chain without any key is left out */
 export function settingsFor(
-  wanted: Wanted,
+  wanted: Described,
   entry: CosignerEntry,
   present: Settings,
   keyed: readonly string[],
@@ -22,7 +20,7 @@ export function settingsFor(
   const { cluster, cosigner, threshold, cosigners } = present;
   const given = { ...wanted.settings, ...entry.settings };
   const keys = { ...wanted.settings?.keys, ...entry.settings?.keys };
-  const made = new Set(wanted.backupKeys.flatMap(({ name, recipient }) => (name === entry.name && recipient) || []));
+  const made = new Set(wanted.backupKeys?.flatMap(({ name, recipient }) => (name === entry.name && recipient) || []));
   const backupKeys = [keys.backup, present.keys?.backup].find((list) => list?.length) ?? [...made];
   // A home with key shares in the clear takes a backup key only beside this setting.
   const needsSetting = wanted.hasClearShares?.includes(entry.name) && backupKeys.length > 0;
@@ -54,19 +52,38 @@ export function settingsFor(
 }
 
 /** Under `settings`, it names files on the machine. The files of the whole cluster's have one place in each home. */
-export function notifyFor(wanted: Wanted, { settings }: CosignerEntry): Settings['notify'] {
+export function notifyFor(wanted: Described, { settings }: CosignerEntry): Settings['notify'] {
   const carried = withReceiverFiles(wanted.notify, ({ service }) => tokenPath(service));
   return settings?.notify ?? carried ?? wanted.settings?.notify;
 }
 
 /** What a new home begins with, before the file's settings. */
 export function emptySettings(
-  { cluster }: Wanted,
+  { cluster }: Described,
   { name: cosigner, address }: CosignerEntry,
   { threshold, members }: Pick<Epoch, 'threshold' | 'members'>,
 ): Settings {
   const cosigners = members.map(({ name, identifier: id, address: at }) => ({ name, id, address: at }));
   return { cluster, cosigner, threshold, cosigners, peer: { listen: peerListenOf(address) }, chains: [] };
+}
+
+export function firstEpoch({ threshold, cosigners }: Described): Epoch {
+  const members = cosigners.map(({ name, address }, at) => ({ name, identifier: at + 1, address }));
+  return { number: 1, name: '', threshold, members };
+}
+
+/**
+ * The settings of a new home, for `cluster apply` and `cluster create`.
+ *
+ * @param own - what belongs to the machine of each chain: its floor, its standby, and endpoints that may hold a secret
+ */
+export function firstSettings(
+  wanted: Described,
+  entry: CosignerEntry,
+  keyed: readonly string[],
+  own: Settings['chains'] = [],
+): Settings {
+  return settingsFor(wanted, entry, { ...emptySettings(wanted, entry, firstEpoch(wanted)), chains: own }, keyed);
 }
 
 export interface Differences {

@@ -124,6 +124,10 @@ export interface PlanOptions {
   readonly renew?: readonly string[] | undefined;
 }
 
+export function isPlanned({ steps }: Pick<Plan, 'steps'>, name: string, ...kinds: Step['kind'][]): boolean {
+  return steps.some((step) => step.name === name && kinds.includes(step.kind));
+}
+
 /** A plan while its parts are added. */
 export interface Draft extends Plan {
   readonly otherKeys: string[];

@@ -2,9 +2,9 @@
 
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { leavers, serviceOf } from '../file/schema.js';
-import { unopenedKeys } from './loaded.js';
-import { hasWholeQuorum } from './quorum.js';
+import { hasWholeQuorum, isLinked } from './quorum.js';
 import type { Draft, Seen } from './types.js';
+import { unopenedKeys } from './upkeep.js';
 
 export function otherChangeText(name: string): string {
   return `${name} has approved another change. Let it end, or run quorumsign members withdraw there`;
@@ -66,9 +66,7 @@ export function neverMet(
   members: readonly Seen[],
   going: readonly string[],
 ): string | undefined {
-  const isLinked = (name: string): boolean =>
-    members.some(({ status }) => status?.peers.some((peer) => peer.name === name && peer.connected));
-  const lost = going.filter((name) => !isLinked(name));
+  const lost = going.filter((name) => !members.some(({ status }) => isLinked(status, name)));
   const stuck = members.filter(({ awaitsAll }) => awaitsAll);
   if (lost.length === 0 || stuck.length === 0) return undefined;
   const namesOf = (list: readonly Seen[]): string => list.map(({ name }) => name).join(', ');

@@ -1,17 +1,17 @@
 /** Plans what each machine needs by itself: its release, settings, certificate and backup. */
 
-import { withoutRestart } from '@quorumsign/daemon/apply';
+import { NEED_A_RESTART, withoutRestart } from '@quorumsign/daemon/apply';
 import { mayStop } from '@quorumsign/daemon/status';
+import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
 import { releaseOf, type Settings, serviceOf } from '../file/schema.js';
 import { keptNotes, unwatched } from './endpoints.js';
 import { isLost } from './fitness.js';
 import { lacksBackupKey } from './homes.js';
-import { needsReload } from './loaded.js';
 import { GIVE_PASSPHRASE } from './offline.js';
-import { awaitedEpoch, statusesOf, statusOf } from './quorum.js';
-import { differences, droppedNodes, NEED_A_RESTART, settingsFor } from './settings.js';
-import { stopBySeconds, TURN_SECONDS } from './turns.js';
+import { awaitedEpoch, statusesOf, statusOf, stopBySeconds, TURN_SECONDS } from './quorum.js';
+import { differences, droppedNodes, settingsFor } from './settings.js';
 import type { Draft, Seen } from './types.js';
+import { isPlanned } from './types.js';
 
 /** A month before the cosigner begins to warn. */
 const RENEW_MS = 60 * 86_400_000;
@@ -27,8 +27,8 @@ export function planInstall({ wanted, steps, refusals }: Draft, { name, entry, p
 
 /** The cosigners of the file that run when the steps so far are done. */
 export function runningThen(draft: Draft): string[] {
-  const isStarted = (name: string) => draft.steps.some((step) => step.kind === 'start' && step.name === name);
-  return draft.wanted.cosigners.map(({ name }) => name).filter((name) => statusOf(draft, name) || isStarted(name));
+  const names = draft.wanted.cosigners.map(({ name }) => name);
+  return names.filter((name) => statusOf(draft, name) || isPlanned(draft, name, 'start'));
 }
 
 /** @returns whether it runs the file's release afterwards */
@@ -55,7 +55,7 @@ function planRestart(draft: Draft, machine: Seen, text: string): boolean {
     draft.later.push(`${name} has to ${text}, but the cluster cannot sign without it now`);
     return false;
   }
-  if (verdict.may) draft.notes.push(...(verdict.warnings ?? []).filter((each) => !draft.notes.includes(each)));
+  if (verdict.may) draft.notes.push(...(verdict.warnings ?? []));
   const waitsFor =
     awaitedEpoch(draft) ?? (verdict.may ? undefined : `the others, before ${name} stops: ${verdict.reason}`);
   // A run that reaches every machine has every lease, so no other run stops a cosigner.
@@ -110,10 +110,6 @@ function needsRestart(running: Settings, settings: Settings): boolean {
   return differences(running, settings).changed.some((key) => NEED_A_RESTART.includes(key));
 }
 
-function getsBackupKey({ steps }: Draft, { name }: Seen): boolean {
-  return steps.some((step) => step.kind === 'backup-key' && step.name === name);
-}
-
 /** What changes on the disk, and what changes in the cosigner by the reload. */
 function changeText(draft: Draft, machine: Seen, settings: Settings): string {
   const { settings: present = settings, running = present } = machine;
@@ -122,7 +118,10 @@ function changeText(draft: Draft, machine: Seen, settings: Settings): string {
     add: both.flatMap(({ added }) => added),
     [STOP]: both.flatMap(({ removed }) => removed),
     [STOP_WATCHING]: [present, running].flatMap((each) => unwatched(each, settings)),
-    change: [...both.flatMap(({ changed }) => changed), ...(getsBackupKey(draft, machine) ? ['keys'] : [])].sort(),
+    change: [
+      ...both.flatMap(({ changed }) => changed),
+      ...(isPlanned(draft, machine.name, 'backup-key') ? ['keys'] : []),
+    ].sort(),
   })
     .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${[...new Set(list)].join(', ')}`))
     .join('\n');
@@ -141,7 +140,7 @@ export function planRemovals({ wanted, steps, later }: Draft, { name, settings: 
 
 /** Written is not in effect. The cosigner itself says what it signs, and the operator may start another signer next. */
 export function planStillSigned({ wanted, steps, later }: Draft, { name, status }: Seen): void {
-  if (steps.some((step) => step.name === name && ['settings', 'restart'].includes(step.kind))) return;
+  if (isPlanned({ steps }, name, 'settings', 'restart')) return;
   for (const { chainId, pause } of status?.chains ?? [])
     if (!pause && wanted.remove?.chains?.includes(chainId))
       later.push(`${name} STILL SIGNS ${chainId}. Start no other signer before quorumsign pause has succeeded for it`);
@@ -165,14 +164,14 @@ export function planCertificate({ wanted, options, steps, later }: Draft, machin
 export function planBackup(draft: Draft, machine: Seen): void {
   const { wanted, steps } = draft;
   const { name, backup, settings } = machine;
-  const writes = ['accept', 'admit', 'approve', 'settings', 'certificate'];
-  const changes = steps.some(
-    (step) => ['deal', 'generate'].includes(step.kind) || (step.name === name && writes.includes(step.kind)),
-  );
+  const changes =
+    steps.some(({ kind }) => kind === 'deal' || kind === 'generate') ||
+    isPlanned(draft, name, 'accept', 'admit', 'approve', 'settings', 'certificate');
   const isFetched = wanted.fetched.some(({ cosigner, content }) => cosigner === name && content === backup);
   if (!changes && (backup === undefined || isFetched)) return;
   const willHaveKey =
-    serviceOf(machine.entry) !== 'helm' && (getsBackupKey(draft, machine) || !lacksBackupKey(draft, machine));
+    serviceOf(machine.entry) !== 'helm' &&
+    (isPlanned(draft, machine.name, 'backup-key') || !lacksBackupKey(draft, machine));
   if (settings?.keys?.backup?.length || (changes && willHaveKey))
     steps.push({ kind: 'backup', name, text: 'fetch and check a backup' });
   else draft.later.push(`No backup of ${name} is fetched until it has a key in keys.backup${forHelm(draft, machine)}`);
@@ -188,4 +187,21 @@ function forHelm({ wanted }: Draft, { name, entry }: Seen): string {
 export function notDestroyedText({ name, changes }: Seen): string | undefined {
   if (changes?.notDestroyed === undefined) return undefined;
   return `${name} could not destroy its old key shares: ${JSON.stringify(changes.notDestroyed)}. Its backups have them too. Fix the cause, restart it, and run quorumsign cluster apply`;
+}
+
+/** Written is not in effect. A cosigner that has loaded other files needs a reload, even if no setting differs. */
+function needsReload(machine: Seen): boolean {
+  const { needs, loaded, running, certificate } = machine;
+  if (needs === 'reload') return true;
+  if (loaded === undefined) return false;
+  // It has started beside an invalid entry, which was corrected since.
+  if (running === undefined) return true;
+  if (loaded.certificate.trim() !== certificate?.trim()) return true;
+  const isListed = (keyId: string): boolean => running.chains.some(({ chainId }) => chainId === chainOfKeyId(keyId));
+  return unopenedKeys(machine).filter(isNextKeyId).some(isListed);
+}
+
+/** The key shares that are only on its disk. None if it does not run. */
+export function unopenedKeys({ keys, loaded }: Seen): string[] {
+  return keys.map(({ keyId }) => keyId).filter((keyId) => loaded?.keyIds.includes(keyId) === false);
 }

@@ -2,7 +2,7 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { messageOf } from '@quorumsign/base';
-import type { ChainStanding } from '@quorumsign/core';
+import type { KnownRecord } from '@quorumsign/core';
 import { backedUpHome } from '@quorumsign/daemon/apply';
 import { configSchema, listBackups, type OpenedBackup, parseConfig, parseWritten } from '@quorumsign/home';
 import type { HomeKey } from '@quorumsign/home/keystore';
@@ -11,7 +11,7 @@ import type { Session } from '../apply/session.js';
 import { type CosignerEntry, leavers, type Wanted } from '../file/schema.js';
 import { sharesCa } from '../plan/refusals.js';
 import { settingsFor } from '../plan/settings.js';
-import type { Backup, Testimony } from './plan/types.js';
+import type { BackedUpRecords, Backup } from './plan/types.js';
 
 /** Of one cosigner, from the newest on. */
 const TRIES_MAX = 8;
@@ -94,11 +94,14 @@ async function open({ wanted, keyring }: Session, entry: CosignerEntry, file: st
 }
 
 /** What the newest backups of each member say, whether they are restored or not. */
-export async function readTestimonies({ wanted, keyring }: Session, stored: readonly Stored[]): Promise<Testimony[]> {
-  const testimonies: Testimony[] = [];
+export async function readBackedUpRecords(
+  { wanted, keyring }: Session,
+  stored: readonly Stored[],
+): Promise<BackedUpRecords[]> {
+  const backedUpRecords: BackedUpRecords[] = [];
   for (const cosigner of new Set([...wanted.cosigners.map(({ name }) => name), ...leavers(wanted)])) {
     const own = stored.filter((each) => each.cosigner === cosigner);
-    const later: ChainStanding[] = [];
+    const later: KnownRecord[] = [];
     for (const { file, content, madeAt, epoch } of own) {
       // A name has only whole seconds, and a recovery from older shares goes on in a lower epoch.
       const isNewest = madeAt >= (own[0]?.madeAt ?? '');
@@ -106,14 +109,14 @@ export async function readTestimonies({ wanted, keyring }: Session, stored: read
       const { content: opened } = (await keyring.openBackup(wanted, file).catch(() => undefined)) ?? {};
       if (opened === undefined ? !isNewest : opened.config.cluster !== wanted.cluster) continue;
       // The newest may have been fetched from a snapshot, and then an earlier one knows more.
-      const standings = opened && (opened.standings ?? []).filter((each) => isNewest || isAhead(each, later));
-      later.push(...(standings ?? []));
-      testimonies.push({ cosigner, file, content, standings });
+      const knownRecords = opened && (opened.knownRecords ?? []).filter((each) => isNewest || isAhead(each, later));
+      later.push(...(knownRecords ?? []));
+      backedUpRecords.push({ cosigner, file, content, knownRecords });
     }
   }
-  return testimonies;
+  return backedUpRecords;
 }
 
-function isAhead({ chainId, number, life }: ChainStanding, later: readonly ChainStanding[]): boolean {
-  return later.every((each) => each.chainId !== chainId || each.number < number || each.life < life);
+function isAhead({ chainId, number, resetNumber }: KnownRecord, later: readonly KnownRecord[]): boolean {
+  return later.every((each) => each.chainId !== chainId || each.number < number || each.resetNumber < resetNumber);
 }

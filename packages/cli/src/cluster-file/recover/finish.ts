@@ -1,7 +1,6 @@
 /** After the start: all members, new key shares, and their backups. */
 
-import { messageOf, refused } from '@quorumsign/base';
-import { shellWord } from '@quorumsign/home';
+import { messageOf, refused, shellWord } from '@quorumsign/base';
 import { applyFile } from '../apply/apply.js';
 import { fetchNewBackups } from '../apply/backups.js';
 import { deleteOldBackups } from '../apply/old-backups.js';

@@ -4,10 +4,9 @@
  */
 
 import { refused } from '@quorumsign/base';
-import { operationSchema } from '@quorumsign/daemon/channel';
 import { z } from 'zod';
 import type { Session } from '../apply/session.js';
-import { type Answer, type ForwardRequest, runOn } from '../commands/request.js';
+import { type Answer, type OperationRequest, runOn } from '../operations/request.js';
 import type { Flags, RecoverPlan } from './plan/types.js';
 import { lookAndLock } from './steps.js';
 
@@ -38,13 +37,13 @@ export async function meet(
   session: Session,
   { attendees, flags }: RecoverPlan,
   own: (at: number) => Pick<Flags, 'dryRun' | 'planId'>,
-  output: ForwardRequest['output'] = 'json',
+  output: OperationRequest['output'] = 'json',
 ): Promise<Answer[]> {
   // All begin at once here, so nobody has to be waited for as long as by hand.
   const { wait = '2m' } = flags;
   const answers = await Promise.all(
     attendees.map(async (name, at) => {
-      const operation = operationSchema.parse({ do: 'recover', ...(at === 0 && flags), wait, ...own(at) });
+      const operation = { do: 'recover' as const, ...(at === 0 && flags), wait, ...own(at) };
       const says: string[] = [];
       const answer = await runOn(session, name, operation, { output, onSays: (text) => says.push(text) });
       // Its progress is for an operator at its own terminal.
@@ -58,10 +57,10 @@ export async function meet(
   return answers;
 }
 
-/** Shows the machines' answers. @returns undefined if one has failed. @throws Problem `REFUSED`; MachineError */
+/** Shows the machines' answers. @returns undefined if one has failed. @throws Problem `REFUSED`, `machine` */
 export async function makeStores(
   session: Session,
-  request: ForwardRequest,
+  request: OperationRequest,
   plan: RecoverPlan,
 ): Promise<Written | undefined> {
   const { context, wanted } = session;

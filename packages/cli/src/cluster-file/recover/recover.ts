@@ -5,12 +5,12 @@
  * yet is recovered once more. So the same command finishes a run that was interrupted.
  */
 
-import { refused } from '@quorumsign/base';
-import { plannerDeps, shellWord } from '@quorumsign/home';
+import { refused, shellWord } from '@quorumsign/base';
+import { plannerDeps } from '@quorumsign/home';
 import type { Session } from '../apply/session.js';
 import { LOOK_MS } from '../apply/starts.js';
-import type { ForwardRequest } from '../commands/request.js';
 import { ignoreSecrets } from '../file/git-ignore.js';
+import type { OperationRequest } from '../operations/request.js';
 import { finish } from './finish.js';
 import { makeStores, meet } from './meeting.js';
 import { leftToOperator } from './plan/afterwards.js';
@@ -27,8 +27,8 @@ const SETTLING_LOOKS_MAX = 15;
 const UNFINISHED =
   '!! The recovery is not finished. Unless a message says otherwise, run the same command again, with a new height in each --floor';
 
-/** @param session - has looked. @throws Problem, KeystoreError, PkiError, MachineError */
-export async function recover(session: Session, request: ForwardRequest<'recover'>): Promise<undefined> {
+/** @param session - has looked. @throws Problem, Problem `key`, `certificate`, `machine` */
+export async function recover(session: Session, request: OperationRequest<'recover'>): Promise<undefined> {
   const { do: _name, floor = [], lost = [], destroyed = [], restored = [], ...rest } = request.operation;
   const flags: Flags = { ...rest, floor, lost, destroyed, restored };
   if (flags.planId !== undefined)
@@ -38,7 +38,7 @@ export async function recover(session: Session, request: ForwardRequest<'recover
   else await recoverCluster(session, request, flags);
 }
 
-async function rehearse(session: Session, request: ForwardRequest, flags: Flags): Promise<void> {
+async function rehearse(session: Session, request: OperationRequest, flags: Flags): Promise<void> {
   const { wanted, observed } = session;
   const destroyed =
     isPretended({ wanted, observed, flags }) && namedIn(flags).length === 0
@@ -66,7 +66,7 @@ async function signsSoon(session: Session, flags: Flags): Promise<boolean> {
   return isSafe;
 }
 
-async function recoverCluster(session: Session, request: ForwardRequest, flags: Flags): Promise<void> {
+async function recoverCluster(session: Session, request: OperationRequest, flags: Flags): Promise<void> {
   const { context, wanted } = session;
   const { survey, opened } = await takeSurvey(session, flags);
   const plan = planRecover(survey, plannerDeps(context));
@@ -100,7 +100,7 @@ async function recoverCluster(session: Session, request: ForwardRequest, flags: 
 }
 
 /** The machines' own plan, which only stopped cosigners can make. */
-async function dryRun(session: Session, request: ForwardRequest, plan: RecoverPlan): Promise<void> {
+async function dryRun(session: Session, request: OperationRequest, plan: RecoverPlan): Promise<void> {
   const stops = plan.stops.filter((name) => session.seen(name)?.status);
   if (stops.length > 0)
     await request.approve(

@@ -3,7 +3,7 @@
 import { messageOf, refused } from '@quorumsign/base';
 import { fetchNewBackups } from '../apply/backups.js';
 import type { Session } from '../apply/session.js';
-import type { ForwardRequest } from '../commands/request.js';
+import type { OperationRequest } from '../operations/request.js';
 import { finish } from './finish.js';
 import { leftToOperator } from './plan/afterwards.js';
 import { namedIn } from './plan/machines.js';
@@ -16,7 +16,7 @@ const IF_COPIES =
   'This run has set NO floor. If these cosigners run from snapshots or clones and were not recovered since, they CAN DOUBLE SIGN: run this again now, with --restored for each, and --floor';
 
 /** @throws Problem `REFUSED` if the cluster needs something else than a recovery; and as `finish` */
-export async function finishEarlierRun(session: Session, request: ForwardRequest, flags: Flags): Promise<void> {
+export async function finishEarlierRun(session: Session, request: OperationRequest, flags: Flags): Promise<void> {
   const { context, wanted, observed } = session;
   const notNeeded = refused(`${SIGNS}. To replace a lost cosigner, run quorumsign cluster apply.\n${IF_COPIES}`);
   if (flags.dryRun) throw notNeeded;

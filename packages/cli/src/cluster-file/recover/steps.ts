@@ -17,7 +17,7 @@ import type { RecoverPlan } from './plan/types.js';
 /** The exit code of systemctl on a machine that has no unit yet. */
 const NOT_LOADED = 5;
 
-/** The operator may have read for an hour. @throws Problem `REFUSED`; MachineError */
+/** The operator may have read for an hour. @throws Problem `REFUSED`, `machine` */
 export async function lookAndLock(session: Session): Promise<void> {
   await session.look();
   if (await session.lock()) await session.look();
@@ -25,7 +25,7 @@ export async function lookAndLock(session: Session): Promise<void> {
   if (problems.length > 0) throw refused(problems.join('\n'));
 }
 
-/** @throws Problem `REFUSED`; MachineError */
+/** @throws Problem `REFUSED`, `machine` */
 export async function stopCosigners(session: Session, { stops, attendees, flags }: RecoverPlan): Promise<void> {
   await lookAndLock(session);
   const { wanted, observed } = session;
@@ -45,7 +45,7 @@ export async function stopCosigners(session: Session, { stops, attendees, flags 
   }
 }
 
-/** @throws Problem `REFUSED`; KeystoreError, PkiError, MachineError */
+/** @throws Problem `REFUSED`, `key`, `certificate`, `machine` */
 export async function restoreHomes(
   session: Session,
   { attendees, restores }: RecoverPlan,
@@ -76,7 +76,7 @@ export async function restoreHomes(
   }
 }
 
-/** @throws Problem `REFUSED`; MachineError */
+/** @throws Problem `REFUSED`, `machine` */
 export async function startCosigners(session: Session, takers: readonly string[]): Promise<void> {
   await onEach(
     session,

@@ -8,7 +8,7 @@ import { checkTlsIdentity } from '@quorumsign/net/pki';
 import { issueCertificate } from '../apply/offline.js';
 import type { Session } from '../apply/session.js';
 import { releaseOf } from '../file/schema.js';
-import { type Opened, openNewest, readTestimonies, storedBackups } from './backups.js';
+import { type Opened, openNewest, readBackedUpRecords, storedBackups } from './backups.js';
 import { emptyMachines, namedIn } from './plan/machines.js';
 import type { Flags, Survey } from './plan/types.js';
 
@@ -34,7 +34,7 @@ export async function takeSurvey(session: Session, flags: Flags): Promise<{ surv
   const survey: Survey = {
     ...{ wanted, observed, flags, told, homeProblems, backupProblems },
     backups: opened.map(({ backup }) => backup),
-    testimonies: await readTestimonies(session, stored),
+    backedUpRecords: await readBackedUpRecords(session, stored),
     newestEpoch: stored[0]?.epoch ?? 0,
     shownHere: told.size === 0 && opened[0] ? await lookFromHere(session, opened[0]) : new Map(),
     caProblem: await tryCa(session, opened),

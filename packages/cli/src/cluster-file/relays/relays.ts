@@ -4,13 +4,15 @@
  */
 
 import { messageOf } from '@quorumsign/base';
+import { APPLY_HEAD } from '@quorumsign/daemon/apply';
 import { type RelayConfig, relayConfigSchema } from '@quorumsign/relay/config';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { readArchive, UPLOAD_MS_MAX } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
 import { type RelayEntry, releaseOf } from '../file/schema.js';
-import { Host, MachineError } from '../machines/host.js';
+import { failureOf } from '../machines/failure.js';
+import { Host } from '../machines/host.js';
 import type { RunOptions } from '../machines/machine.js';
 import { inShell } from '../machines/shell.js';
 import { probeSchema } from '../observe.js';
@@ -19,8 +21,6 @@ import { portsOf } from './plan/entry.js';
 import type { ObservedRelays, SeenRelay } from './plan/types.js';
 import { RELAY_SCRIPTS } from './scripts.js';
 
-const HEAD =
-  "# Written by quorumsign cluster apply. Edit the cluster's file, because the next run undoes changes here.";
 const id = z.string().regex(/^[0-9a-f]{40}$/);
 const release = z.string().regex(/^[\w.-]{0,100}$/);
 const base64 = z.string().max(512 * 1024);
@@ -109,7 +109,7 @@ export class Relays {
     }
     const ports = [...new Set(portsOf(step.config))].sort((a, b) => a - b).join();
     // In braces, a file that was cut off on its way is not valid.
-    const stdin = `${HEAD}\n${stringify(step.config, { collectionStyle: 'flow', lineWidth: 120 })}`;
+    const stdin = `# ${APPLY_HEAD}\n${stringify(step.config, { collectionStyle: 'flow', lineWidth: 120 })}`;
     await this.#script(machine, 'relay-activate', [step.kind === 'relay-start' ? 'restart' : 'reload', ports], {
       stdin,
     });
@@ -157,10 +157,7 @@ export class Relays {
 }
 
 function fail(machine: RelayMachine, error: unknown): void {
-  const { name } = machine.entry;
-  const { reason, isAway } =
-    error instanceof MachineError ? error : new MachineError(name, { code: 1, stdout: '', stderr: messageOf(error) });
-  machine.failure = { name, reason, isAway };
+  machine.failure = { name: machine.entry.name, ...failureOf(error) };
 }
 
 function decodeConfig(encoded: string): RelayConfig | undefined {

@@ -7,7 +7,7 @@
 
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
-import { Problem, usageError } from '@quorumsign/base';
+import { isProblem, Problem, usageError } from '@quorumsign/base';
 import { type NodeConfig, readChain, readPemText } from '@quorumsign/home';
 import {
   askOpenSsl,
@@ -16,24 +16,15 @@ import {
   earliestEnd,
   guessVerdict,
   keyFits,
-  PkiError,
   readNodeKey,
   warnOfNodeExpiry,
 } from '@quorumsign/net/pki';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../../context.js';
+import { checkFailed } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 import { openKey } from './node-files.js';
-
-export interface CheckFlags {
-  /** Check only this entry: `grpc://HOST:PORT` as in quorumsign.yaml. */
-  readonly listen: string | undefined;
-  readonly key: string | undefined;
-  readonly passphraseFile: string | undefined;
-  /** The host that a node dials, without the port. */
-  readonly host: string | undefined;
-  /** The node's root-ca-file. */
-  readonly rootCa: string | undefined;
-}
 
 /** One result. The answer of `-o json` has a list of these. */
 export interface Verdict {
@@ -53,16 +44,13 @@ export interface Verdict {
 
 type Listening = Extract<NodeConfig, { kind: 'listen' }>;
 
-/**
- * @throws Problem `USAGE`, or `CHECK_FAILED` (exit 2) if anything would be refused; PkiError for
- *   files that cannot be read
- */
+/** Fails if anything would be refused. @throws Problem `USAGE`; `certificate` for files that cannot be read */
 export async function certsCheck(
-  file: string | undefined,
-  flags: CheckFlags,
+  flags: Input<'certs check'>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
+  const { file } = flags;
   if (file === undefined && flags.host === undefined)
     throw usageError("give FILE, a node's certificate, or --host HOST to check this cosigner's own");
   if (flags.key !== undefined && file === undefined) throw usageError('--key needs FILE, its certificate');
@@ -79,8 +67,11 @@ export async function certsCheck(
     for (const entry of entries) verdicts.push(await checkOwn(entry, flags.host, flags.rootCa, options.home, context));
   }
   const refused = verdicts.filter(({ accepted }) => !accepted).length;
-  printAnswer(context, options, { json: { ok: refused === 0, verdicts }, text: verdicts.map(verdictText).join('\n') });
-  if (refused > 0) throw new Problem({ code: 'CHECK_FAILED', errors: refused });
+  return {
+    json: { ok: refused === 0, verdicts },
+    text: verdicts.map(verdictText).join('\n'),
+    problem: checkFailed(refused),
+  };
 }
 
 async function listeningEntries(
@@ -132,7 +123,7 @@ async function checkNode({ file, chain, key, entry, home }: NodeToCheck, context
 async function checkKey(
   file: string,
   chain: readonly X509Certificate[],
-  flags: CheckFlags,
+  flags: Input<'certs check'>,
   context: CommandContext,
 ): Promise<{ verdict: Verdict; key: KeyObject | undefined }> {
   const about = { of: 'key' as const, file, listen: undefined, mode: undefined, host: undefined };
@@ -186,7 +177,8 @@ async function checkOwn(
 }
 
 function assertKeyFits(what: string, [certificate]: readonly X509Certificate[], key: KeyObject): void {
-  if (certificate === undefined || !keyFits(certificate, key)) throw new PkiError({ code: 'KEY_MISMATCH', what });
+  if (certificate === undefined || !keyFits(certificate, key))
+    throw new Problem('KEY_MISMATCH', 'this private key does not belong to the certificate beside it', { place: what });
 }
 
 type About = Pick<Verdict, 'of' | 'file' | 'listen' | 'mode' | 'host'>;
@@ -195,12 +187,12 @@ function yes(about: About, reason: string, remarks: readonly string[] = []): Ver
   return { ...about, accepted: true, code: undefined, reason, remarks };
 }
 
-/** Turns a PkiError into a result. Any other error ends the command. */
+/** Turns a Problem into a result. Any other error ends the command. */
 async function verdictOf(about: About, check: () => Promise<Verdict>): Promise<Verdict> {
   try {
     return await check();
   } catch (error) {
-    if (!(error instanceof PkiError)) throw error;
+    if (!isProblem(error, 'certificate')) throw error;
     return { ...about, accepted: false, code: error.code, reason: error.message, remarks: [] };
   }
 }

@@ -1,26 +1,22 @@
 /**
- * `certs issue`: the authority for nodes issues a certificate for one side of a connection between
- * a node and this signer.
+ * `certs node-ca` makes a CA for nodes. With `certs issue`, that CA issues a certificate for one side of a
+ * connection between a node and this signer.
  */
 
 import { usageError } from '@quorumsign/base';
-import { dialProblem, issueForNodes, isWildcardHost } from '@quorumsign/home';
+import { createNodeCa, dialProblem, issueForNodes, isWildcardHost } from '@quorumsign/home';
 import type { NodeCertificateRole } from '@quorumsign/net/pki';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { wholeNumber } from '../whole-number.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import type { CommandContext } from '../../context.js';
+import { wholeNumber } from '../flag-values.js';
 
-export interface IssueFlags {
-  /** signer or node */
-  readonly for: string | undefined;
-  readonly ca: string | undefined;
-  readonly san: readonly string[];
-  readonly out: string | undefined;
-  readonly name: string | undefined;
-  readonly days: string | undefined;
-}
-
-/** @throws Problem `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
-export async function certsIssue(flags: IssueFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+/** @throws Problem `USAGE`, `WOULD_OVERWRITE`, `FILE`, `key`, `certificate` */
+export async function certsIssue(
+  flags: Input<'certs issue'>,
+  _options: unknown,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   const role = roleOf(flags.for);
   const ca = need(flags.ca, '--ca DIR, made with quorumsign certs node-ca');
   const out = need(flags.out, '--out DIR');
@@ -39,10 +35,10 @@ export async function certsIssue(flags: IssueFlags, options: GlobalOptions, cont
     name: flags.name,
     days,
   });
-  printAnswer(context, options, {
+  return {
     json: { for: role, certificate, key, authority, fingerprint, notAfter },
     text: `${certificate}  until ${notAfter}\n${key}\n\n${nextStep(role, { certificate, key, authority })}`,
-  });
+  };
 }
 
 interface IssuedPaths {
@@ -72,4 +68,19 @@ function roleOf(text: string | undefined): NodeCertificateRole {
 function need(value: string | undefined, flag: string): string {
   if (value !== undefined && value !== '') return value;
   throw usageError(`${flag} is missing; see quorumsign certs issue --help`);
+}
+
+/** @throws Problem `USAGE`, `WOULD_OVERWRITE`, `key`, `certificate` */
+export async function certsNodeCa(
+  flags: Input<'certs node-ca'>,
+  _options: unknown,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  const years = wholeNumber('--years', flags.years);
+  const { certificate, key, subject, fingerprint, notAfter } = await createNodeCa(context, { ...flags, years });
+  return {
+    json: { certificate, key, subject, fingerprint, notAfter },
+    text: `${certificate}  the CA, until ${notAfter}: root-ca-file of nodes, clientCa of cosigners
+${key}  its key: keep it offline; a person who has it can make certificates for nodes`,
+  };
 }

@@ -4,8 +4,9 @@
  */
 
 import type { KeyObject } from 'node:crypto';
+import { isProblem, Problem } from '@quorumsign/base';
 import { readFileAsIs } from '@quorumsign/home';
-import { isNodeKeyEncrypted, PkiError, readNodeKey } from '@quorumsign/net/pki';
+import { isNodeKeyEncrypted, readNodeKey } from '@quorumsign/net/pki';
 import type { CommandContext } from '../../context.js';
 
 const PASSPHRASE_BYTES_MAX = 4096;
@@ -19,7 +20,7 @@ export interface KeyPassphrase {
 /**
  * Reads a key. If the key needs a passphrase, takes it from the file, or asks for it at a terminal.
  *
- * @throws PkiError `NODE_KEY_MALFORMED`, `NODE_KEY_PASSPHRASE`, or `NODE_KEY_ENCRYPTED` if there is
+ * @throws Problem `NODE_KEY_MALFORMED`, `NODE_KEY_PASSPHRASE`, or `NODE_KEY_ENCRYPTED` if there is
  *   neither a file nor a terminal; Problem `FILE`
  */
 export async function openKey(
@@ -41,10 +42,14 @@ export async function openKey(
       const passphrase = await context.promptSecret(`Passphrase of ${file}: `);
       return { key: readNodeKey(file, text, passphrase), encrypted: true };
     } catch (error) {
-      const mistyped = error instanceof PkiError && error.code === 'NODE_KEY_PASSPHRASE';
+      const mistyped = isProblem(error, 'NODE_KEY_PASSPHRASE');
       if (!mistyped || attempt >= PROMPTS_MAX) throw error;
       context.stderr.write('not the passphrase of this key; try again\n');
     }
   }
-  throw new PkiError({ code: 'NODE_KEY_ENCRYPTED', what: file });
+  throw new Problem(
+    'NODE_KEY_ENCRYPTED',
+    `this private key is encrypted; give the passphrase, or store it without: openssl pkey -in ${file} -out PLAIN.pem`,
+    { place: file },
+  );
 }

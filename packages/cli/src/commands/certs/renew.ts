@@ -10,23 +10,21 @@ import {
   renewInHome,
   renewInto,
 } from '@quorumsign/home';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../../context.js';
+import { wholeNumber } from '../flag-values.js';
 import { loadCommandConfig } from '../usable-config.js';
-import { wholeNumber } from '../whole-number.js';
-
-export interface RenewFlags {
-  readonly ca: string | undefined;
-  readonly certificate: string | undefined;
-  readonly out: string | undefined;
-  readonly from: string | undefined;
-  readonly days: string | undefined;
-}
 
 /**
- * @throws Problem `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError,
- *   KeystoreError
+ * @throws Problem `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`, `certificate`,
+ *   Problem `key`
  */
-export async function certsRenew(flags: RenewFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+export async function certsRenew(
+  flags: Input<'certs renew'>,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   const { ca, certificate, out, from } = flags;
   const days = wholeNumber('--days', flags.days);
   const offlinePassphrase = offlinePassphraseOf(context, options);
@@ -52,21 +50,21 @@ export async function certsRenew(flags: RenewFlags, options: GlobalOptions, cont
     days,
     offlinePassphrase,
   });
-  printAnswer(context, options, {
+  return {
     json: { ...identity, ...files, backups: [], fingerprint, notAfter },
     text: `${files.certificate}  cosigner ${identity.cosigner} of ${identity.cluster}, until ${notAfter}
 ${files.key}  its key, a new one
 
 Copy ${resolve(out)} to the machine of ${identity.cosigner}, to no other, keeping the modes; delete it here; then there:
   quorumsign certs renew --from DIR --home HOME`,
-  });
+  };
 }
 
 async function installWith(
   install: (home: ConfiguredHome) => Promise<InstalledCertificate>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
   const home = resolve(options.home);
   const { config } = await loadCommandConfig(home, context);
   const { cluster, cosigner } = config;
@@ -76,12 +74,12 @@ async function installWith(
       `warning: it expires ${expiresSoonAt.toISOString()} already, with its CA or after the days that were asked for; a cluster whose CA expires needs a new one\n`,
     );
   const kept = files.backups.length === 0 ? '' : `\nthe old ones are ${files.backups.join(' and ')}`;
-  printAnswer(context, options, {
+  return {
     json: { cluster, cosigner, ...files, fingerprint, notAfter },
     text: `${files.certificate}  cosigner ${cosigner} of ${cluster}, until ${notAfter}
 ${files.key}  its key, a new one${kept}
 
 The running cosigner takes them for its next connections, without a restart, with:
   quorumsign config reload --home ${home}`,
-  });
+  };
 }

@@ -1,17 +1,27 @@
-/** `keys export`: the question before the whole key goes to another signer, and what to do with the files. */
+/** `keys export` and `keys add-seed`: the question before the whole key goes to another signer, and what to do with the files. */
 
-import { type ExportRequest, exportKeys, horcruxSize, rehearseExport, shellWord } from '@quorumsign/home';
+import { shellWord } from '@quorumsign/base';
+import {
+  addSeed,
+  type ExportRequest,
+  exportKeys,
+  horcruxSize,
+  rehearseExport,
+  writeSealedSeed,
+} from '@quorumsign/home';
 import type { StateForm } from '@quorumsign/home/keystore';
-import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import { type CommandContext, type GlobalOptions, warnOn } from '../../context.js';
 import { confirm } from '../confirm.js';
-import { wholeNumber } from '../whole-number.js';
+import { wholeNumber } from '../flag-values.js';
 import { tmkmsFiles } from './tmkms-lines.js';
 
 export interface ExportFlags extends Pick<ExportRequest, 'out' | 'chainId' | 'passphraseFile'> {
   readonly to: StateForm;
-  readonly shards?: string;
-  readonly threshold?: string;
-  readonly dryRun?: boolean;
+  readonly shards: string | undefined;
+  readonly threshold: string | undefined;
+  readonly dryRun: boolean;
 }
 
 type Request = Omit<ExportRequest, 'approve'> & { readonly to: StateForm };
@@ -25,14 +35,18 @@ export const TMKMS_LIMIT =
   'Check your version of tmkms first: tmkms 0.15.0 cannot sign for a chain with vote extensions.';
 
 /** @throws Problem `USAGE`; and as `exportKeys` */
-export async function keysExport(flags: ExportFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+export async function keysExport(
+  flags: ExportFlags,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   const request: Request = {
     ...flags,
     ...formatOf(flags),
     home: options.home,
     warn: warnOn(context),
   };
-  if (flags.dryRun) return await rehearse(request, options, context);
+  if (flags.dryRun) return await rehearse(request, context);
   const exported = await exportKeys(context, {
     ...request,
     approve: ({ chainId, address, out }) =>
@@ -44,7 +58,7 @@ export async function keysExport(flags: ExportFlags, options: GlobalOptions, con
       ),
   });
   const { out, chains } = exported;
-  printAnswer(context, options, {
+  return {
     json: { out, chains },
     text: [
       ...chains.map(
@@ -53,14 +67,14 @@ export async function keysExport(flags: ExportFlags, options: GlobalOptions, con
       'This home never signs again. It and its backups are still the key: destroy them when the new signer signs, and its key has a backup',
       handOverText(request, exported),
     ].join('\n'),
-  });
+  };
 }
 
-async function rehearse(request: Request, options: GlobalOptions, context: CommandContext): Promise<void> {
+async function rehearse(request: Request, context: CommandContext): Promise<CommandAnswer> {
   const found = await rehearseExport(context, request);
   if (request.to === 'tmkms') request.warn(TMKMS_LIMIT);
   const removals = found.others.map((name) => `--remove ${name}`).join(' ');
-  printAnswer(context, options, {
+  return {
     json: found,
     text: [
       ...found.chains.map(
@@ -72,7 +86,7 @@ async function rehearse(request: Request, options: GlobalOptions, context: Comma
         ? 'Nothing was changed. Next, stop this cosigner, and run this command without --dry-run'
         : `Nothing was changed. Next, let this cosigner sign alone, and check again: quorumsign members change ${removals} --threshold 1`,
     ].join('\n'),
-  });
+  };
 }
 
 type Format = Pick<Request, 'to' | 'shards' | 'threshold'>;
@@ -100,4 +114,20 @@ export function handOverText(request: Format, { out, chains }: Awaited<ReturnTyp
       return `Copy all that is in ${out}/cosigner_N, with state/, into the home of the stopped Horcrux with the shard id N. Its config.yaml must have ${shards} cosigners and the threshold ${threshold}`;
     }
   }
+}
+
+/** With the sealed seed, `keys export` can write a priv_validator_key.json again. @throws Problem `USAGE`, `REFUSED`, `RETIRED`, `key` */
+export async function keysAddSeed(flags: Input<'keys add-seed'>, options: GlobalOptions): Promise<CommandAnswer> {
+  const { out } = flags;
+  if (out !== undefined) {
+    const address = await writeSealedSeed(out, flags);
+    const text = `${out} has the sealed seed of ${address}. Copy it to each cosigner, and run there: quorumsign keys add-seed --sealed FILE`;
+    return { json: { address, out }, text };
+  }
+  const added = await addSeed(options.home, flags);
+  const has = `This home has the sealed seed of ${added.chainIds.join(', ')} (${added.address})`;
+  return {
+    json: added,
+    text: added.isNew ? `${has} now, and needs a new backup` : `${has} already`,
+  };
 }

@@ -1,20 +1,41 @@
 /**
- * `keys generate` for a chain with `key: generate`: all running cosigners make a key together, and
- * nobody ever has it whole.
+ * `keys generate`. For a chain with `key: generate`, all running cosigners make a key together, and nobody ever has
+ * it whole. Any other key is made and split on this machine.
  */
 
 import { usageError } from '@quorumsign/base';
 import { assertNoOldKey, publicKeyForms } from '@quorumsign/home';
 import { z } from 'zod';
-import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
-import { ask } from '../admin.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
+import { ask } from '../ask-cosigner.js';
 import { loadCommandConfig } from '../usable-config.js';
+import { splitKeys } from './split.js';
 
 /** A run that does not come to its end gives up before. */
 const GENERATE_MS_MAX = 60_000;
 
 /** Base64. */
 const madeSchema = z.object({ publicKey: z.string() });
+
+/** @throws Problem `USAGE`, `REFUSED`; and as `splitKeys` */
+export async function keysGenerate(
+  flags: Input<'keys generate'>,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  const { chainId, out, helm, homeKey, floor, plaintextShares } = flags;
+  // A request from another computer must never leave a whole key, or all of its shares, on this machine.
+  if (options.isRemote) return await makeTogether(chainId, options);
+  if ((out ?? helm) !== undefined || !(await isMadeTogether(chainId, options, context)))
+    return await splitKeys(flags, options, context);
+  const leaveOut = (what: string) =>
+    usageError(`The cosigners make the key of ${chainId} together, so leave out ${what}.`);
+  if (homeKey?.length) throw leaveOut('--home-key');
+  if (floor !== undefined || plaintextShares) throw leaveOut('--floor and --plaintext-shares');
+  return await makeTogether(chainId, options);
+}
 
 /**
  * Decides who makes the key if the operator has named no folder for shares. If it is this machine,
@@ -23,11 +44,7 @@ const madeSchema = z.object({ publicKey: z.string() });
  * @throws Problem `HOME` if the chain has a key that was left behind, `USAGE` if it is listed
  *   without `key: generate`
  */
-export async function isMadeTogether(
-  chainId: string,
-  options: GlobalOptions,
-  context: CommandContext,
-): Promise<boolean> {
+async function isMadeTogether(chainId: string, options: GlobalOptions, context: CommandContext): Promise<boolean> {
   const { config } = await loadCommandConfig(options.home, context, [chainId]);
   await assertNoOldKey({ home: options.home, config }, chainId);
   const chain = config.chains.find((each) => each.chainId === chainId);
@@ -44,20 +61,17 @@ export async function isMadeTogether(
 }
 
 /**
- * @throws Problem `REFUSED` with the reason why there is no key; ConsoleError `ADMIN_UNREACHABLE`
+ * @throws Problem `REFUSED` with the reason why there is no key; Problem `ADMIN_UNREACHABLE`
  */
-export async function keysGenerate(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
-  const body = await ask(options, {
-    method: 'POST',
-    path: '/keys/generate',
+async function makeTogether(chainId: string, options: GlobalOptions): Promise<CommandAnswer> {
+  const { publicKey } = await ask(options, '/keys/generate', madeSchema, {
     body: { chainId },
     timeoutMs: GENERATE_MS_MAX,
   });
-  const { publicKey } = madeSchema.parse(body);
   const { address } = publicKeyForms(Buffer.from(publicKey, 'base64'));
-  printAnswer(context, options, {
+  return {
     json: { chainId, address, publicKey },
     text: `the cosigners have made the key of ${chainId}, and sign with it\naddress    ${address}\npublic key ${publicKey}`,
     next: [{ text: 'Back up every home now, because the key exists nowhere else', command: ['backup'] }],
-  });
+  };
 }

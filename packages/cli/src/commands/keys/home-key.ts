@@ -1,21 +1,33 @@
-/** `keys init` and `keys show --home-key`: the key to which the shares of one home are encrypted. */
+/** `keys init`, `keys show --home-key` and `keys rotate-passphrase`: the key to which the shares of one home are encrypted. */
 
-import { Problem } from '@quorumsign/base';
-import { type InitHomeKeyRequest, initHomeKey, readHomeRecipient } from '@quorumsign/home';
-import { ConsoleError } from '@quorumsign/net/http';
+import { Problem, usageError } from '@quorumsign/base';
+import {
+  changePassphrase,
+  findPassphrase,
+  type InitHomeKeyRequest,
+  initHomeKey,
+  offlinePassphraseOf,
+  type PassphraseCommand,
+  passphraseCommandOf,
+  readHomeRecipient,
+} from '@quorumsign/home';
 import { z } from 'zod';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { ask } from '../admin.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../../context.js';
+import { ask, ifStopped } from '../ask-cosigner.js';
 import { loadCommandConfig } from '../usable-config.js';
-
-export type InitFlags = InitHomeKeyRequest;
 
 const answerSchema = z.object({ homeKey: z.string().nullable() });
 
-/** It needs no home. @throws Problem `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError */
-export async function keysInit(flags: InitFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+/** It needs no home. @throws Problem `USAGE`, `FILE`, `WOULD_OVERWRITE`, `key` */
+export async function keysInit(
+  flags: InitHomeKeyRequest,
+  _options: unknown,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   const { out, homeKey } = await initHomeKey(context, flags);
-  printAnswer(context, options, {
+  return {
     json: { out, homeKey },
     text: [
       `home key  ${homeKey}`,
@@ -23,39 +35,82 @@ export async function keysInit(flags: InitFlags, options: GlobalOptions, context
       'No other cosigner needs the passphrase. But without a backup key, only this passphrase opens your backups.',
       'Keep a copy of it elsewhere, or set up a backup key: see docs/operation/backing-up.md',
     ].join('\n'),
-  });
+  };
 }
 
 /**
  * The public key is stored nowhere: a copy could be outdated, or be replaced without the
  * passphrase. It comes from the running cosigner, or else from the opened key.
  *
- * @throws Problem `USAGE`, `HOME`; KeystoreError `KEY_FILE_LOCKED`
+ * @throws Problem `USAGE`, `HOME`, `KEY_FILE_LOCKED`
  */
 export async function showHomeKey(
   passphraseFile: string | undefined,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
   const { home } = options;
   const { config } = await loadCommandConfig(home, context);
-  const homeKey = (await askCosigner(options)) ?? (await readHomeRecipient(context, { home, config, passphraseFile }));
+  const running = await ask(options, '/keys/home', answerSchema).catch(ifStopped);
+  const homeKey = running?.homeKey ?? (await readHomeRecipient(context, { home, config, passphraseFile }));
   const { cosigner } = config;
   if (homeKey === undefined) {
     const problem = `${cosigner} has no shares/home.key. If its key shares are encrypted, quorumsign config check says what to do`;
-    throw new Problem({ code: 'HOME', problem });
+    throw new Problem('HOME', problem);
   }
-  printAnswer(context, options, { json: { cosigner, homeKey }, text: `${cosigner}=${homeKey}` });
+  return { json: { cosigner, homeKey }, text: `${cosigner}=${homeKey}` };
 }
 
-/** @returns undefined if the cosigner does not run, or has no key */
-async function askCosigner(options: GlobalOptions): Promise<string | undefined> {
-  try {
-    return (
-      answerSchema.parse(await ask(options, { method: 'POST', path: '/keys/home', body: {} })).homeKey ?? undefined
+/**
+ * The cosigner may be running, unless the old passphrase is lost.
+ *
+ * @throws Problem `USAGE`, `FILE`, `CONFIG`, `KEY_FILE_LOCKED` for a wrong
+ *   passphrase or key; Problem `STORE_LOCKED`
+ */
+export async function keysRotatePassphrase(
+  flags: Input<'keys rotate-passphrase'>,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  const { config } = await loadCommandConfig(options.home, context);
+  const command = passphraseCommandOf(options.home, config);
+  await changePassphrase(context, {
+    home: options.home,
+    config,
+    identity: flags.identity,
+    offlinePassphrase: offlinePassphraseOf(context, options),
+    oldPassphrase: () => oldPassphrase(flags, command, context),
+    newPassphrase: () => newPassphrase(flags, context),
+  });
+  if (command !== undefined)
+    context.stderr.write(
+      '!! The next start runs keys.passphraseCommand. Make sure that it prints the new passphrase\n',
     );
-  } catch (error) {
-    if (error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE') return undefined;
-    throw error;
-  }
+  return {
+    json: { rotated: true },
+    text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/operation/backing-up.md',
+  };
+}
+
+async function oldPassphrase(
+  { passphraseFile }: Input<'keys rotate-passphrase'>,
+  command: PassphraseCommand | undefined,
+  context: CommandContext,
+): Promise<string> {
+  if ((passphraseFile ?? command) === undefined) context.stderr.write('The old one. ');
+  const found = await findPassphrase(context, { passphraseFile, command, isNew: false });
+  if (found === undefined) throw usageError('there is no terminal to ask at; give --passphrase-file FILE');
+  return found;
+}
+
+async function newPassphrase(
+  { newPassphraseFile }: Input<'keys rotate-passphrase'>,
+  context: CommandContext,
+): Promise<string> {
+  if (newPassphraseFile === undefined) context.stderr.write('The new one. ');
+  // The credential of a service is the old passphrase.
+  const asked = { ...context, environment: {} };
+  const found = await findPassphrase(asked, { passphraseFile: newPassphraseFile, isNew: true });
+  if (found === undefined) throw usageError('there is no terminal to ask at; give --new-passphrase-file FILE');
+  return found;
 }

@@ -2,33 +2,27 @@
 
 import { usageError } from '@quorumsign/base';
 import { dealAgain, findRescuedKey, keyName, planRescue, type RescuePlan, rescueInPlace } from '@quorumsign/home';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../../context.js';
 import { confirm } from '../confirm.js';
 import { loadCommandConfig } from '../usable-config.js';
-import { keysSplit, type SplitFlags } from './split.js';
+import { splitKeys } from './split.js';
 
-export interface RescueFlags extends Omit<SplitFlags, 'chainId' | 'key' | 'state' | 'out'> {
-  readonly chainId: string;
-  /** Copies of `shares/` of the cosigners that had the key; empty: the share of this home alone. */
-  readonly from: readonly string[];
-  /** One for all of `from`, or one for each. */
-  readonly fromPassphraseFile: readonly string[];
-  readonly out: string | undefined;
-}
-
-/** @throws Problem `USAGE`, `REFUSED`, `RETIRED`; KeystoreError; and as `keysSplit` */
-export async function keysRescue(flags: RescueFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+/** @throws Problem `USAGE`, `REFUSED`, `RETIRED`, `key`; and as `splitKeys` */
+export async function keysRescue(
+  flags: Input<'keys rescue'>,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   const { config } = await loadCommandConfig(options.home, context, [flags.chainId]);
   const rescue = await planRescue({ home: options.home, config }, flags.chainId);
-  if (flags.from.length > 0) {
-    await rescueFromOthers(flags, rescue, options, context);
-    return;
-  }
+  if (flags.from.length > 0) return await rescueFromOthers(flags, rescue, options, context);
   const { floor, out, helm, neverSigned, fromPassphraseFile } = flags;
   if (floor !== undefined || out !== undefined || helm !== undefined || neverSigned || fromPassphraseFile.length > 0)
     throw usageError('--floor, --never-signed, --out, --helm and --from-passphrase-file need --from');
   const { chainId, address } = await rescueInPlace(rescue);
-  printAnswer(context, options, {
+  return {
     json: { chainId, address },
     text: [
       `The key share of ${keyName({ chainId, address })} is in epoch ${rescue.current.epoch.number}.`,
@@ -36,23 +30,23 @@ export async function keysRescue(flags: RescueFlags, options: GlobalOptions, con
       'If the cluster was ever recovered, the chain also needs quorumsign resume.',
       'Then run quorumsign keys refresh, because old copies of these shares still fit, and make new backups.',
     ].join('\n'),
-  });
+  };
 }
 
 async function rescueFromOthers(
-  flags: RescueFlags,
+  flags: Input<'keys rescue'>,
   rescue: RescuePlan,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
-  const { chainId, from, fromPassphraseFile: passphraseFiles, out = 'shares' } = flags;
+): Promise<CommandAnswer> {
+  const { chainId, from, fromPassphraseFile: passphraseFiles } = flags;
   if (flags.floor === undefined && !flags.neverSigned)
     throw usageError(
       `Give --floor HEIGHT, a height above all that the key of ${chainId} has signed. Give --never-signed only if it has never signed anything`,
     );
   const old = await findRescuedKey({ ...rescue, from, passphraseFiles });
   const { address } = old;
-  await keysSplit({ ...flags, out, key: undefined, state: undefined }, options, context, async (target) => {
+  return await splitKeys(flags, options, context, async (target) => {
     await confirm(
       chainId,
       `This machine opens enough shares to have the whole key of ${keyName({ chainId, address })}. No other signer may use that key: two signers can sign twice, and the validator is then slashed.`,

@@ -1,6 +1,6 @@
 /**
- * `keys show`, `keys pubkey`: the validator's public key in the forms that chains use, and this
- * cosigner's identities towards nodes.
+ * `keys show`, `keys pubkey` and `keys node-id`: the validator's public key in the forms that chains use, and the
+ * identities of this cosigner and of a node.
  */
 
 import { usageError } from '@quorumsign/base';
@@ -12,18 +12,14 @@ import {
   type PublicKeyForms,
   publicKeyForms,
   readNodeIdentity,
+  readNodeKey,
 } from '@quorumsign/home';
 import { peerIdOf, secretConnectionIdOf, secretConnectionKeyOf } from '@quorumsign/privval';
 import { bech32 } from '@scure/base';
-import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
 import { loadCommandConfig } from '../usable-config.js';
-
-export interface KeysShowFlags {
-  /** Human-readable part of bech32, such as `cosmosvalcons`. */
-  readonly prefix: string | undefined;
-  readonly chainId: string | undefined;
-  readonly nodeIdentity: boolean;
-}
 
 /**
  * The prefix that amino puts before an Ed25519 public key of 32 bytes. SDKs before 0.43 show keys
@@ -37,11 +33,19 @@ const DUMMY_KEY = 'Do not use the key from comet show-validator: a node with a r
 /**
  * Public key, address and the fingerprint of this cosigner's verification share, for each chain.
  */
-export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+export async function keysShow(
+  flags: Input<'keys show'>,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  if (flags.homeKey) {
+    // The other forms open no key, and need not load the code for that.
+    const { showHomeKey } = await import('./home-key.js');
+    return await showHomeKey(flags.passphraseFile, options, context);
+  }
   if (flags.nodeIdentity) {
     if (flags.prefix !== undefined) throw usageError('give --prefix or --node-identity, not both');
-    await showNodeIdentity(options, context);
-    return;
+    return await showNodeIdentity(options, context);
   }
   assertPrefix(flags.prefix, context);
   const listed = await keysOf(flags.chainId, options, context);
@@ -56,25 +60,25 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
       ...share,
     };
   });
-  printAnswer(context, options, {
+  return {
     json: keys,
     text: [...keys.map(keyText), ...(keys.length > 0 ? [DUMMY_KEY] : [])].join('\n\n'),
-  });
+  };
 }
 
 /** Prints one key and nothing else, so that a shell can put it into a transaction. */
 export async function keysPubkey(
-  { chainId, next }: { readonly chainId?: string; readonly next?: boolean },
+  { chainId, next }: Input<'keys pubkey'>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
   const [key] = await keysOf(chainId, options, context, { needsOne: true });
   if (key === undefined) throw usageError('This home has no key yet');
   const json = next ? key.next?.cosmosPublicKey : publicKeyForms(key.groupKey).cosmosPublicKey;
   if (json === undefined) throw usageError(`${key.chainId} has no next key. Make one with quorumsign keys next`);
   if (!next && key.next !== undefined)
     context.stderr.write(`warning: this is the old key of ${key.chainId}. For its next key, add --next\n`);
-  printAnswer(context, options, { json, text: JSON.stringify(json) });
+  return { json, text: JSON.stringify(json) };
 }
 
 async function keysOf(
@@ -153,15 +157,23 @@ function assertPrefix(prefix: string | undefined, context: CommandContext): void
   );
 }
 
-async function showNodeIdentity(options: GlobalOptions, context: CommandContext): Promise<void> {
+async function showNodeIdentity(options: GlobalOptions, context: CommandContext): Promise<CommandAnswer> {
   const { cosigner } = (await loadCommandConfig(options.home, context)).config;
   const seed = await readNodeIdentity(homePaths(options.home).nodeIdentity);
   const peerId = peerIdOf(seed);
   const secretConnectionId = secretConnectionIdOf(seed);
   const secretConnectionKey = secretConnectionKeyOf(seed);
   seed.fill(0);
-  printAnswer(context, options, {
+  return {
     json: { cosigner, peerId, secretConnectionId, secretConnectionKey },
     text: `cosigner  ${cosigner}\npeer id   ${peerId}   (for a node's priv_validator_laddr = "noise://${peerId}@IP:PORT")\ntcp id    ${secretConnectionId}\ntcp key   ${secretConnectionKey}   (for allowed_kms_pubkeys of Gno.land)`,
-  });
+  };
+}
+
+/** A node's peer id for `noise://`. Programs of the Cosmos SDK cannot print it. @throws Problem `FILE` */
+export async function keysNodeId({ file }: Input<'keys node-id'>): Promise<CommandAnswer> {
+  const seed = await readNodeKey(file);
+  const peerId = peerIdOf(seed);
+  seed.fill(0);
+  return { json: { peerId }, text: peerId };
 }

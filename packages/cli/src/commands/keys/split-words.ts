@@ -1,7 +1,8 @@
 /** What `keys split` tells the operator: the entries for quorumsign.yaml, and the steps. */
 
-import { type Floor, shellWord } from '@quorumsign/home';
-import { IF_CHAIN_HALTS } from '../../create/halted-text.js';
+import { shellWord } from '@quorumsign/base';
+import type { Floor } from '@quorumsign/home';
+import { IF_CHAIN_HALTS } from '../../create/floor.js';
 
 /**
  * The entry has only a height. If the state is in the middle of a height, the floor covers the

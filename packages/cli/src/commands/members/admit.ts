@@ -2,34 +2,21 @@
 
 import { join } from 'node:path';
 import { admitNewcomers, isNewName, offlinePassphraseOf, planAdmission } from '@quorumsign/home';
-import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
-import { parseHttp } from '../../create/plan-cluster.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
+import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
+import { parseHttp } from '../../create/create-options.js';
 import { locksForNewHomes } from '../../create/share-locks.js';
-import { describeChange, ID_SHOWN } from './describe-change.js';
-
-export interface AdmitFlags {
-  /** Of the file, hexadecimal. An altered one could lead a new cosigner to the nodes of a stranger. */
-  readonly sha256: string;
-  readonly ca: string;
-  readonly out: string;
-  /** Instead of `out`: where values and Secrets for the Helm chart are written. */
-  readonly helm: string | undefined;
-  /** NAME=HOST:PORT, or HOST:PORT for all. */
-  readonly http: readonly string[];
-  /** NAME=FILE */
-  readonly homeKey?: readonly string[];
-  readonly passphraseFile: string | undefined;
-  readonly plaintextShares: boolean;
-}
+import { describeChange, ID_SHOWN } from './members-text.js';
 
 /** @throws Problem `USAGE`; and as `planAdmission` and `admitNewcomers` */
 export async function membersAdmit(
-  file: string,
-  flags: AdmitFlags,
+  flags: Input<'members admit'>,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
-  const { helm } = flags;
+): Promise<CommandAnswer> {
+  const { file, helm } = flags;
+  // Without the checksum, an altered file could lead a new cosigner to the nodes of a stranger.
   const plan = await planAdmission({ file, sha256: flags.sha256, out: helm ?? flags.out, isHelm: helm !== undefined });
   const { admitted, newcomers, out } = plan;
   const { id, change } = admitted;
@@ -55,12 +42,12 @@ export async function membersAdmit(
       ? `${applied}, then helm upgrade with your values and ${join(out, `${name}-values.yaml`)}`
       : `${applied}, with an empty volume for ${name} (docs/operation/kubernetes.md)`;
   });
-  printAnswer(context, options, {
+  return {
     json: { id, homes: newcomers.map(({ name }) => join(out, helm === undefined ? name : `${name}.yaml`)) },
     text: [
       summary,
       ...next,
       `then on the others: quorumsign members apply ${id.slice(0, ID_SHOWN)}. Delete the copies here`,
     ].join('\n'),
-  });
+  };
 }

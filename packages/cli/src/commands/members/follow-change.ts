@@ -1,12 +1,12 @@
 /** The wait of `members apply`. It reports only an end that the cosigner or its store has shown. */
 
-import { Problem } from '@quorumsign/base';
+import { isProblem, Problem } from '@quorumsign/base';
 import type { EpochChange } from '@quorumsign/core';
 import { type MembersJson, membersSchema } from '@quorumsign/daemon';
 import { loadUsableConfig, readCurrentEpoch } from '@quorumsign/home';
-import { ConsoleError } from '@quorumsign/net/http';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { ask } from '../admin.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { CommandContext, GlobalOptions } from '../../context.js';
+import { ask } from '../ask-cosigner.js';
 import { repeatUntilStopped } from '../repeat.js';
 import { ENDING, endText, notDestroyedText, OUT, partiesText } from './members-text.js';
 
@@ -19,20 +19,20 @@ export interface Approved {
   readonly before: MembersJson;
 }
 
-export async function readMembers(options: GlobalOptions): Promise<MembersJson> {
-  return membersSchema.parse(await ask(options, { method: 'POST', path: '/members/show', body: {} }));
+export function readMembers(options: GlobalOptions): Promise<MembersJson> {
+  return ask(options, '/members/show', membersSchema);
 }
 
 /**
  * Shows each step until this cosigner needs nothing more for the change.
  *
- * @throws Problem `REFUSED` if it is interrupted, or old shares stay on the disk; ConsoleError
+ * @throws Problem `REFUSED` if it is interrupted, or old shares stay on the disk; Problem `socket`
  */
 export async function follow(
   { id, change, before }: Approved,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<void> {
+): Promise<CommandAnswer> {
   const stays = (name: string): boolean => change.members.some((member) => member.name === name);
   const leaves = !stays(before.cosigner);
   // A removed cosigner ends before the others see the end of the change, so one look is enough to have reached it.
@@ -46,10 +46,10 @@ export async function follow(
   // Given again after the end, the command cannot know who was reached.
   if (before.epoch >= change.epoch && before.change?.id !== id) unreached.clear();
   let shown = '';
-  let isOver = false;
+  let answer: CommandAnswer | undefined;
   await repeatUntilStopped(context, LOOK_MS, async () => {
     const found = await readMembers(options).catch(async (error: unknown) => {
-      const hasEnded = error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE';
+      const hasEnded = isProblem(error, 'ADMIN_UNREACHABLE');
       if (leaves && hasEnded && (await isOut(options.home))) return undefined;
       throw error;
     });
@@ -61,14 +61,15 @@ export async function follow(
       return false;
     }
     if (found?.notDestroyed !== undefined) throw unconfirmed(notDestroyedText(found));
-    printAnswer(context, options, {
+    answer = {
       json: { id, epoch: found?.epoch ?? 0 },
       text: found === undefined ? OUT : endText(found, { id, leaves, unreached: [...unreached] }),
-    });
-    isOver = true;
+    };
     return true;
   });
-  if (!isOver) throw unconfirmed('The wait was interrupted. Your approval stands: see quorumsign members show');
+  if (answer === undefined)
+    throw unconfirmed('The wait was interrupted. Your approval stands: see quorumsign members show');
+  return answer;
 }
 
 /** A cosigner that was only stopped cannot be reached either. */
@@ -76,10 +77,10 @@ async function isOut(home: string): Promise<boolean> {
   const { config } = await loadUsableConfig(home);
   return await readCurrentEpoch(home, config).then(
     () => false,
-    (error: unknown) => error instanceof Problem && error.detail.code === 'REMOVED',
+    (error: unknown) => isProblem(error, 'REMOVED'),
   );
 }
 
 function unconfirmed(problem: string): Problem {
-  return new Problem({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
+  return new Problem('REFUSED', problem, { reason: 'UNCONFIRMED' });
 }

@@ -17,7 +17,7 @@ export function rankOf({ floor, lost, destroyed, restored, resetNumber = [] }: A
   return lost.length + destroyed.length + restored.length + resetNumber.length;
 }
 
-/** @throws Problem; StoreError `STORE_LOCKED` while the cosigner runs */
+/** @throws Problem; Problem `STORE_LOCKED` while the cosigner runs */
 export async function stoppedHome(
   home: string,
   { unreadable }: AnswerFlags,

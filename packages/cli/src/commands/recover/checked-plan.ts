@@ -1,6 +1,6 @@
 /** Plans once more with what the endpoints show. That comes last, because the operator's answers take time. */
 
-import { Problem } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/core';
 import { lookAtChains } from '@quorumsign/daemon';
 import { loweredFloors, plannerDeps, type RecoveringHome, uncheckedText } from '@quorumsign/home';
@@ -20,6 +20,6 @@ export async function checkedPlan(
   if (unchecked.length > 0) home.reading.warn(uncheckedText(unchecked));
   const checked = shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
   const lowered = checked.kind === 'plan' ? loweredFloors(checked.plan, input.answers) : [];
-  if (lowered.length > 0) throw new Problem({ code: 'REFUSED', problem: `${lowered.join('. ')}. Nothing was changed` });
+  if (lowered.length > 0) throw refused(`${lowered.join('. ')}. Nothing was changed`);
   return checked;
 }

@@ -8,7 +8,7 @@ import { type Preview, previewOf } from './preview.js';
 import { refusalError } from './refusal-error.js';
 import { approve, type Recovered, type Recovering, until } from './session.js';
 
-/** @throws Problem, StoreError, KeystoreError */
+/** @throws Problem, Problem `store`, `key` */
 export async function follow(leader: string, proposal: Proposal, recovering: Recovering): Promise<Recovered | Preview> {
   const { meeting, own, context } = recovering;
   const name = proposal.plan;
@@ -53,8 +53,10 @@ function assertAsGiven(plan: RecoveryPlan, answers: RecoveryAnswers, { flags }: 
     ...[...heightsOf(flags.floor, plan)].flatMap(([chainId, height]) =>
       answers.heights.get(chainId) === height ? [] : `the height of ${chainId} is not ${height}`,
     ),
-    ...[...(answersOf(flags).resetNumbers ?? [])].flatMap(([chainId, life]) =>
-      (plan.lives?.get(chainId)?.life ?? 0) >= life ? [] : `the reset number of ${chainId} is below ${life}`,
+    ...[...(answersOf(flags).resetNumbers ?? [])].flatMap(([chainId, resetNumber]) =>
+      (plan.resets?.get(chainId)?.resetNumber ?? 0) >= resetNumber
+        ? []
+        : `the reset number of ${chainId} is below ${resetNumber}`,
     ),
     ...(flags.held ?? []).flatMap((chainId) => (answers.held?.includes(chainId) ? [] : `${chainId} is not held`)),
     ...flags.lost.flatMap((name) => (plan.takers.includes(name) ? `${name} takes part` : [])),

@@ -3,7 +3,7 @@
  * a refusal changes nothing.
  */
 
-import { Problem } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import { epochLabel, type HomeKnowledge, type RecoveryPlan } from '@quorumsign/core';
 import { type MeetingMessage, proposalOf, reasonOf } from '@quorumsign/daemon';
 import { writePlan } from '@quorumsign/home';
@@ -14,7 +14,7 @@ import { approve, type Recovered, type Recovering, until } from './session.js';
 const NONCE_BYTES = 16;
 const HALF_WRITTEN = 'Some machines may have their new stores. Start no cosigner, and run this again on every machine';
 
-/** @throws Problem, StoreError, KeystoreError */
+/** @throws Problem, Problem `store`, `key` */
 export async function lead(homes: readonly HomeKnowledge[], recovering: Recovering): Promise<Recovered | Preview> {
   const { meeting, own, flags, context } = recovering;
   const nonce = Buffer.from(context.randomBytes(NONCE_BYTES)).toString('hex');
@@ -68,7 +68,7 @@ async function fromAll(
   otherwise: string,
 ): Promise<void> {
   const { meeting, own } = recovering;
-  const failed = (problem: string) => new Problem({ code: 'REFUSED', problem: `${problem}. ${otherwise}` });
+  const failed = (problem: string) => refused(`${problem}. ${otherwise}`);
   const isDone = (name: string): boolean => {
     const refusal = meeting.lastFrom(name, 'refused');
     if (refusal !== undefined) throw failed(`${name} has refused (${refusal.reason})`);

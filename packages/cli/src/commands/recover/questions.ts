@@ -1,6 +1,6 @@
 /** The second step of `recover`, on one machine: the operator says what no machine can know. */
 
-import { Problem, usageError } from '@quorumsign/base';
+import { isProblem, type Problem, usageError } from '@quorumsign/base';
 import {
   planRecovery,
   type RecoveryAnswers,
@@ -126,7 +126,7 @@ function heightIn(typed: string): bigint | undefined {
   try {
     return parseHeight(/^[0-9]{1,3}([, ][0-9]{3})+$/.test(typed) ? typed.replace(/[, ]/g, '') : typed);
   } catch (error) {
-    if (error instanceof Problem) return undefined;
+    if (isProblem(error, 'command')) return undefined;
     throw error;
   }
 }

@@ -1,12 +1,12 @@
 /** Takes the heights of a recovery from the chains that have `rpc`. The operator gives the others. */
 
-import { Problem } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import type { DraftChain, HomeKnowledge } from '@quorumsign/core';
 import { keysInHomes, lookAtChains, readChainHeights } from '@quorumsign/daemon';
 import { warn } from './answers.js';
 import { type Recovering, say } from './session.js';
 
-/** @throws Problem `REFUSED` if a chain shows that something still signs; KeystoreError, Problem */
+/** @throws Problem `REFUSED` if a chain shows that something still signs; Problem `key`, Problem */
 export async function readHeights(
   chains: readonly DraftChain[],
   homes: readonly HomeKnowledge[],
@@ -29,7 +29,7 @@ export async function readHeights(
       say(`${chainId} has passed height ${found}, say its RPC endpoints`, recovering);
     } else if (found.stillSigns) {
       const problem = `${found.problem}. Stop every cosigner and every other signer, then run this again. Nothing was changed`;
-      throw new Problem({ code: 'REFUSED', problem });
+      throw refused(problem);
     } else warn(found.problem, context);
   }
   return heights;

@@ -9,7 +9,8 @@ import { epochLabel } from '@quorumsign/core';
 import { openMeeting } from '@quorumsign/daemon';
 import { homePaths, parseDurationMs, planJson, readKnowledge, writtenLines } from '@quorumsign/home';
 import { loadTlsIdentity } from '@quorumsign/net/pki';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import type { CommandAnswer } from '../../answer.js';
+import type { CommandContext, GlobalOptions } from '../../context.js';
 import { rankOf, stoppedHome } from './answers.js';
 import { follow } from './follow.js';
 import { gather } from './gather.js';
@@ -17,8 +18,12 @@ import { lead } from './lead.js';
 import { refusalError } from './refusal-error.js';
 import type { Recovered, RecoverFlags } from './session.js';
 
-/** @throws Problem, StoreError, KeystoreError, PkiError, PeerError */
-export async function recover(flags: RecoverFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+/** @throws Problem, Problem `store`, `key`, `certificate`, `link` */
+export async function recover(
+  flags: RecoverFlags,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
   if (flags.rehearse) throw usageError('--rehearse needs --file');
   const waitMs = parseDurationMs(flags.wait);
   if (waitMs === undefined) throw usageError(`--wait needs a duration with its unit, such as 30m, not ${flags.wait}`);
@@ -39,10 +44,10 @@ export async function recover(flags: RecoverFlags, options: GlobalOptions, conte
         : await follow(gathered.leader, gathered.proposal, recovering);
     if ('planId' in recovered) {
       const text = `${recovered.text}\nNothing was changed. The id of this plan is ${recovered.planId}`;
-      return printAnswer(context, options, { json: { ...recovered, warnings: home.warnings }, text });
+      return { json: { ...recovered, warnings: home.warnings }, text };
     }
     const { plan, retired } = recovered;
-    printAnswer(context, options, {
+    return {
       json: {
         ...planJson(plan, cosigner, retired),
         takers: plan.takers,
@@ -50,7 +55,7 @@ export async function recover(flags: RecoverFlags, options: GlobalOptions, conte
         leftOut: plan.leftOut.map((each) => each.chainId),
       },
       text: nextSteps(recovered, cosigner).join('\n'),
-    });
+    };
   } finally {
     await meeting.close();
   }

@@ -14,5 +14,5 @@ const MISTYPED: readonly RecoveryRefusal['kind'][] = [
 
 export function refusalError(refusal: RecoveryRefusal): Problem {
   const code = MISTYPED.includes(refusal.kind) ? 'USAGE' : 'REFUSED';
-  return new Problem({ code, problem: `${refusalText(refusal)}. Nothing was changed` });
+  return new Problem(code, `${refusalText(refusal)}. Nothing was changed`);
 }

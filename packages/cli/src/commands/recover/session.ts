@@ -1,6 +1,6 @@
 /** What the steps of `recover` share on one machine. */
 
-import { Problem, systemClock } from '@quorumsign/base';
+import { refused, systemClock } from '@quorumsign/base';
 import type { HomeKnowledge, RecoveryAnswers, RecoveryPlan } from '@quorumsign/core';
 import type { Meeting } from '@quorumsign/daemon';
 import type { AnswerFlags, RecoveringHome } from '@quorumsign/home';
@@ -14,7 +14,7 @@ export interface RecoverFlags extends AnswerFlags {
   readonly wait: string;
   readonly rehearse?: boolean;
   readonly dryRun?: boolean;
-  readonly planId?: string;
+  readonly planId?: string | undefined;
 }
 
 export interface Recovering {
@@ -67,8 +67,7 @@ export async function until<T extends object>(
     if (!('waitsFor' in found)) return found;
     if (!told.has(found.waitsFor)) say(`waiting for ${found.waitsFor}`, recovering);
     told.add(found.waitsFor);
-    if (systemClock.nowMs() >= endMs)
-      throw new Problem({ code: 'REFUSED', problem: `gave up waiting for ${found.waitsFor}. ${ifLate}` });
+    if (systemClock.nowMs() >= endMs) throw refused(`gave up waiting for ${found.waitsFor}. ${ifLate}`);
     await new Promise<void>((resolve) => systemClock.setTimer(LOOK_MS, resolve));
   }
 }
@@ -79,10 +78,9 @@ export async function approve(plan: RecoveryPlan, answers: RecoveryAnswers, reco
   const { planId, text } = previewOf(plan, answers, home.config);
   say(`\n${text}`, recovering);
   if (flags.planId !== undefined && flags.planId !== planId)
-    throw new Problem({
-      code: 'REFUSED',
-      problem: 'this is not the plan that was shown before. Nothing was changed. Begin again, and read the new plan',
-    });
+    throw refused(
+      'this is not the plan that was shown before. Nothing was changed. Begin again, and read the new plan',
+    );
   await confirm(
     own.cosigner,
     'The validator can double sign if a height is too low, if a destroyed disk still exists, or if a machine "on its own disk" is a snapshot or a clone.',

@@ -1,13 +1,14 @@
 /** A new member begins the next epoch, with the closings of t old members. */
 
 import { chainOfKeyId, equalBytes, isFloor, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
-import { type ChainLives, FIRST_LIFE, marksByLife } from '../../signing/resets/chain-lives.js';
+import { NOTHING } from '../../signing/bytes.js';
+import { type ChainResets, marksByResetNumber, NEVER_RESET } from '../../signing/resets/chain-resets.js';
 import { safetyMargin } from '../../signing/safety-margin.js';
-import { type ChainRecord, NO_RECORD, recordInLife } from '../../signing/storage/chain-record.js';
+import { type ChainRecord, NO_RECORD, recordUnder } from '../../signing/storage/chain-record.js';
 import { type ClosedChain, coversToBegin, withoutFileFloors } from '../proofs/carried-floors.js';
-import { inLife, lifeToBegin, otherLives } from '../proofs/carried-lives.js';
 import { type Carrying, markOfOther, markToBegin, SUSPICIOUS_AHEAD, tooHigh } from '../proofs/carried-marks.js';
 import { chainsToCarry, recordToBegin } from '../proofs/carried-records.js';
+import { otherResetNumbers, resetNumberToBegin, underResetNumber } from '../proofs/carried-resets.js';
 import { distinctResults } from '../proofs/carried-results.js';
 import type { VerifiedClosing } from '../proofs/closings.js';
 import type { CeremonyDeps, NextEpoch } from './ceremony-deps.js';
@@ -16,7 +17,6 @@ import type { Receiver } from './receiver.js';
 
 /** The marks of many chains take a while. So the same closings are looked at only so often. */
 const AGAIN_MS = 100;
-const NOTHING = new Uint8Array();
 
 /** The next epoch begins here. @param durable - called when that is on disk */
 export type Begin = (next: Omit<NextEpoch, 'record'>, durable: () => void) => void;
@@ -72,8 +72,8 @@ export class Beginning {
     });
   }
 
-  /** The marks and records to begin with, and the lives of the chains that were reset. */
-  #carried(): Pick<NextEpoch, 'marks' | 'lives' | 'chainRecords' | 'wasRecovered'> | 'waits' {
+  /** The marks and records to begin with, and the chains' resets. */
+  #carried(): Pick<NextEpoch, 'marks' | 'resets' | 'chainRecords' | 'wasRecovered'> | 'waits' {
     const { named, closings } = this.#context;
     const { fromThreshold, fromMembers, chains } = named.change;
     const nowMs = this.#deps.monotonicMs();
@@ -81,76 +81,77 @@ export class Beginning {
     const waitedMs = closings.size < fromMembers.length ? nowMs - this.#closedSinceMs : Infinity;
     const margin = safetyMargin(fromThreshold, fromMembers.length);
     const carrying = { threshold: fromThreshold, margin, wallMs: this.#deps.wallMs() };
-    const store = { marks: this.#deps.marks(), lives: this.#deps.lives() };
+    const store = { marks: this.#deps.marks(), resets: this.#deps.resets() };
     const { verified } = closings;
     const isNew = this.#deps.shareSet() === undefined;
     const lowersThreshold = named.change.threshold < fromThreshold;
     const stored = this.#deps.records();
     const chainRecords = new Map<string, ChainRecord>();
     const marks: MarkRecord[] = [];
-    const lives = new Map<string, ChainLives>();
+    const resets = new Map<string, ChainResets>();
     const known = [
       ...chains.map((each) => chainOfKeyId(each.chainId)),
       ...store.marks.map(({ chainId }) => chainId),
       ...(stored.chainRecords?.keys() ?? []),
-      ...(store.lives?.keys() ?? []),
+      ...(store.resets?.keys() ?? []),
     ];
     for (const chainId of chainsToCarry(known, verified, margin)) {
-      const before = store.lives?.get(chainId);
-      const own = marksByLife(store, chainId);
-      const last = own.get(before?.life ?? 0);
+      const before = store.resets?.get(chainId);
+      const own = marksByResetNumber(store, chainId);
+      const last = own.get(before?.resetNumber ?? 0);
       const hasVoted = last !== undefined && !isFloor(last);
-      const life = lifeToBegin(chainId, verified, {
+      const resetNumber = resetNumberToBegin(chainId, verified, {
         ...carrying,
-        own: before?.life ?? 0,
+        own: before?.resetNumber ?? 0,
         isNew,
         lowersThreshold,
         hasVoted,
       });
       const chain = {
         chainId,
-        life,
+        resetNumber,
         keepsOwnFloors: !isNew && !lowersThreshold,
-        closings: verified.map((closing) => inLife(closing, chainId, life)),
+        closings: verified.map((closing) => underResetNumber(closing, chainId, resetNumber)),
       };
-      const mark = this.#markOf(chain, { ...carrying, waitedMs, own: own.get(life) });
+      const mark = this.#markOf(chain, { ...carrying, waitedMs, own: own.get(resetNumber) });
       if (mark === 'waits') return mark;
       if (mark !== undefined) marks.push(mark);
-      const beginner = { ...carrying, own: stored.chainRecords?.get(chainId), life, isNew, lowersThreshold };
+      const beginner = { ...carrying, own: stored.chainRecords?.get(chainId), resetNumber, isNew, lowersThreshold };
       const record = recordToBegin(chainId, verified, beginner);
-      const mine = recordInLife(beginner.own ?? NO_RECORD, life);
-      const covers = coversToBegin(chain, { mark, own: { mark: own.get(life), covers: mine.covers } }, carrying);
-      if (record !== undefined) chainRecords.set(chainId, record.life === life ? { ...record, covers } : record);
-      const others = otherLives({ chainId, life }, own, verified, carrying);
+      const mine = recordUnder(beginner.own ?? NO_RECORD, resetNumber);
+      const covers = coversToBegin(chain, { mark, own: { mark: own.get(resetNumber), covers: mine.covers } }, carrying);
+      if (record !== undefined)
+        chainRecords.set(chainId, record.resetNumber === resetNumber ? { ...record, covers } : record);
+      const others = otherResetNumbers({ chainId, resetNumber }, own, verified, carrying);
       // From now on the floor of a reset may hide votes of the others, so nobody lowers it.
-      if (before !== undefined || life > 0 || others.size > 0)
-        lives.set(chainId, { ...(before ?? FIRST_LIFE), life, others, floor: 0n });
+      if (before !== undefined || resetNumber > 0 || others.size > 0)
+        resets.set(chainId, { ...(before ?? NEVER_RESET), resetNumber, others, floor: 0n });
     }
     const wasRecovered = [stored, ...verified].some((each) => each.wasRecovered) || undefined;
-    return { marks, lives, chainRecords, wasRecovered };
+    return { marks, resets, chainRecords, wasRecovered };
   }
 
   #markOf(chain: ClosedChain, carrying: Omit<Carrying, 'signedHeight'>): MarkRecord | undefined | 'waits' {
-    const { chainId, life, closings: ofLife } = chain;
+    const { chainId, resetNumber, closings: ofResetNumber } = chain;
     const passedOn = this.#context.named.change.chains.find((each) => each.chainId === chainId);
-    if (passedOn === undefined) return markOfOther(chainId, ofLife, carrying);
+    if (passedOn === undefined) return markOfOther(chainId, ofResetNumber, carrying);
     // A signature only clears a mark that is suspicious, so it is not verified for the others.
-    const heights = ofLife.map(({ marks }) => marks.get(chainId)?.height ?? 0n);
+    const heights = ofResetNumber.map(({ marks }) => marks.get(chainId)?.height ?? 0n);
     const isDoubtful = carrying.margin > 0 && heights.some((a) => heights.some((b) => a - b > SUSPICIOUS_AHEAD));
-    const signedHeight = isDoubtful ? this.#highestSigned(chainId, life) : 0n;
+    const signedHeight = isDoubtful ? this.#highestSigned(chainId, resetNumber) : 0n;
     const believed = withoutFileFloors(chain, { ...carrying, signedHeight });
     this.#warnOfHighMarks(chainId, believed, { ...carrying, signedHeight });
     return markToBegin(chainId, believed, { ...carrying, signedHeight });
   }
 
   /** The height of the highest signature that a closing has; 0: none. */
-  #highestSigned(chainId: string, life: number): bigint {
+  #highestSigned(chainId: string, resetNumber: number): bigint {
     const keys = this.#context.named.change.chains
       .filter((chain) => chainOfKeyId(chain.chainId) === chainId)
       .map(({ commitments }) => commitments[0] ?? NOTHING);
     const signed = this.#context.closings
       .resultsOf(chainId)
-      .filter((result) => (result.life ?? 0) === life)
+      .filter((result) => (result.life ?? 0) === resetNumber)
       .map((result) => ({ ...result, message: tryParseSignBytes(result.signBytes) }))
       .sort((a, b) => Number((b.message?.height ?? 0n) - (a.message?.height ?? 0n)));
     const highest = signed.find(({ signBytes, signature }) =>

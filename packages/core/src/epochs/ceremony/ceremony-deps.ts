@@ -11,7 +11,7 @@ import type {
   Result,
   StorePosition,
 } from '../../gen/cosigner/cosigner.js';
-import type { Lives } from '../../signing/resets/chain-lives.js';
+import type { ResetsByChain } from '../../signing/resets/chain-resets.js';
 import type { RestoredCore } from '../../signing/storage/records.js';
 import type { CoreDeps, CoreEvent, KeyShareSet } from '../../signing/types.js';
 import type { SealedSeeds } from './deals.js';
@@ -31,7 +31,7 @@ export interface CeremonyDeps extends SealedSeeds {
   readonly marks: () => readonly MarkRecord[];
   /** The highest height of a chain that this cosigner would sign now; undefined: not known. */
   readonly ceiling: (chainId: string) => bigint | undefined;
-  lives(): Lives | undefined;
+  resets(): ResetsByChain | undefined;
   records(): Pick<RestoredCore, 'chainRecords' | 'wasRecovered'>;
   readonly results: () => readonly Result[];
   /** Where this cosigner's store stands; undefined while the cosigner takes no part. */
@@ -75,7 +75,7 @@ export interface NextEpoch extends Pick<RestoredCore, 'chainRecords' | 'wasRecov
   readonly record: ChangeRecord;
   readonly marks: readonly MarkRecord[];
   /** Of the chains that were reset. If such a chain is not in `marks`, it has no mark. */
-  readonly lives: Lives;
+  readonly resets: ResetsByChain;
   readonly results: readonly Result[];
   /** The store positions that the others reported during the ceremony. */
   readonly peerStores: ReadonlyMap<string, StorePosition>;

@@ -1,9 +1,8 @@
 /** Frames of the ceremony: what a peer stream carries beside the frames of the cores. */
 
-import { FORMATS } from '@quorumsign/base';
+import { FORMATS, isProblem } from '@quorumsign/base';
 import { type Ceremony, Frame } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../../signing/bytes.js';
-import { PeerInputError } from '../../signing/errors.js';
 import { decodeFrame } from '../../signing/wire/peer-decoding.js';
 import { emptyFrame } from '../../signing/wire/split-frame.js';
 
@@ -27,7 +26,7 @@ export function encodeCeremony(ceremony: Ceremony): Uint8Array {
   return Frame.encode(frame).finish();
 }
 
-/** @throws PeerInputError `NEWER_RELEASE`, `FRAME_MALFORMED` */
+/** @throws Problem `NEWER_RELEASE`, `FRAME_MALFORMED` */
 export function decodeCeremony(frame: Uint8Array): Ceremony | undefined {
   return decodeFrame(frame).ceremony;
 }
@@ -40,7 +39,7 @@ export function epochOfFrame(frame: Uint8Array): string {
   try {
     return bytesToHex(decodeFrame(frame).epoch);
   } catch (error) {
-    if (error instanceof PeerInputError) return '00';
+    if (isProblem(error, 'peer-input')) return '00';
     throw error;
   }
 }

@@ -1,8 +1,9 @@
 /** The state that the roles of a ceremony share about the one change that is under way. */
 
+import type { Problem } from '@quorumsign/base';
 import { equalBytes } from '@quorumsign/sign-state';
 import type { CeremonyState, EpochMember, KnownChange, StorePosition } from '../../gen/cosigner/cosigner.js';
-import { PeerInputError } from '../../signing/errors.js';
+import { badInput } from '../../signing/errors.js';
 import { areOfOneHistory, judgePosition } from '../../signing/fence/fence-rule.js';
 import type { NamedChange } from '../planning/epoch-change.js';
 import type { Agreements } from '../proofs/agreements.js';
@@ -57,7 +58,7 @@ export class PeerStates {
 
   /**
    * @param remembered - what the fence of this cosigner's epoch remembers of the peer's store
-   * @throws PeerInputError `STATE_REFUSED`
+   * @throws Problem `STATE_REFUSED`
    */
   heard(peer: string, state: CeremonyState, remembered: StorePosition | undefined): void {
     const { position } = state;
@@ -107,6 +108,6 @@ export class PeerStates {
   }
 }
 
-function refused(problem: string): PeerInputError {
-  return new PeerInputError({ code: 'STATE_REFUSED', problem });
+function refused(problem: string): Problem {
+  return badInput('STATE_REFUSED', problem);
 }

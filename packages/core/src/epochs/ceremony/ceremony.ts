@@ -8,6 +8,7 @@
  * it. Only when t others have passed the key on, this cosigner follows them.
  */
 
+import { isProblem, type Problem } from '@quorumsign/base';
 import { equalBytes } from '@quorumsign/sign-state';
 import type {
   Ceremony as CeremonyMessage,
@@ -15,8 +16,8 @@ import type {
   EpochChange,
   KnownChange,
 } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../../signing/bytes.js';
-import { droppedFor, PeerInputError } from '../../signing/errors.js';
+import { bytesToHex, NOTHING } from '../../signing/bytes.js';
+import { badInput, droppedFor } from '../../signing/errors.js';
 import { believedTogether } from '../../signing/fence/fence-rule.js';
 import { Periodic } from '../../signing/periodic.js';
 import { isGivenUp, withCurrent, withoutChange, withStart } from '../planning/change-record.js';
@@ -40,7 +41,6 @@ const TELL_MS = 100;
  * To verify a deal takes milliseconds. After an invalid one, a peer is not listened to for a while.
  */
 const REFUSED_MS = 1000;
-const NOTHING = new Uint8Array();
 const BEGINNING = 'the next epoch begins here at this moment; try again';
 
 export class Ceremony {
@@ -176,7 +176,7 @@ export class Ceremony {
     this.#underWay?.reporter.disconnected(peer);
   }
 
-  /** A peer reports its state, deals, or passes something on. @throws PeerInputError */
+  /** A peer reports its state, deals, or passes something on. @throws Problem `peer-input` */
   take(peer: string, message: CeremonyMessage): void {
     const nowMs = this.#deps.monotonicMs();
     if (nowMs - (this.#refusedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < REFUSED_MS) return;
@@ -193,13 +193,13 @@ export class Ceremony {
       if (!isParty(underWay.named, peer)) return;
       this.#hear(underWay, peer, message);
     } catch (error) {
-      if (error instanceof PeerInputError) this.#refuse(peer, error);
+      if (isProblem(error, 'peer-input')) this.#refuse(peer, error);
       throw error;
     }
     this.advance();
   }
 
-  #refuse(peer: string, { message }: PeerInputError): void {
+  #refuse(peer: string, { message }: Problem): void {
     this.#refusedMs.set(peer, this.#deps.monotonicMs());
     this.#underWay?.peers.refuse(peer, message);
   }
@@ -218,7 +218,7 @@ export class Ceremony {
     try {
       worker.work();
     } catch (error) {
-      if (!(error instanceof PeerInputError) || peer === undefined || peer === this.#deps.name) throw error;
+      if (!isProblem(error, 'peer-input') || peer === undefined || peer === this.#deps.name) throw error;
       this.#refuse(peer, error);
       this.#deps.event({ kind: 'bad-ceremony', peer, ...droppedFor(error) });
     }
@@ -297,7 +297,7 @@ export class Ceremony {
       // In the next epoch, the fence knows only the new store.
       const isNew = isRenewed(named.change, peer) && !underWay.isBegun();
       if (isNew && known !== undefined && equalBytes(known.store, state.position?.store ?? NOTHING))
-        throw new PeerInputError({ code: 'STATE_REFUSED', problem: 'expected its new store, found the old one' });
+        throw badInput('STATE_REFUSED', 'expected its new store, found the old one');
       const member = named.change.members.find(({ name }) => name === peer);
       if (state.holds !== undefined && member !== undefined) underWay.holders.hear(member.identifier, state.holds);
       peers.heard(peer, state, isNew ? undefined : known);

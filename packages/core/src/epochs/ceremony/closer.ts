@@ -128,7 +128,7 @@ export class Closer {
         peerStores: peerStores(),
         marks: marks(),
         ceiling,
-        lives: this.#deps.lives(),
+        resets: this.#deps.resets(),
         chainRecords,
         wasRecovered,
         results: results(),

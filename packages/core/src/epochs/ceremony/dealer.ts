@@ -9,7 +9,7 @@
 
 import { equalBytes } from '@quorumsign/sign-state';
 import type { CeremonyState, Deal, EpochMember } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../../signing/bytes.js';
+import { bytesToHex, NOTHING } from '../../signing/bytes.js';
 import { byChainId } from '../planning/epoch-change.js';
 import type { CeremonyDeps } from './ceremony-deps.js';
 import { aboutChange } from './ceremony-frames.js';
@@ -20,7 +20,6 @@ import type { Slices } from './sliced.js';
 
 /** Time after which a deal is sent again if its member does not report it. */
 const AGAIN_MS = 1000;
-const NOTHING = new Uint8Array();
 
 export class Dealer {
   readonly #deps: CeremonyDeps;

@@ -2,10 +2,11 @@
  * Deals: what a dealer gives each new member, and the key share set that a member makes of them.
  */
 
+import type { Problem } from '@quorumsign/base';
 import type { Frost, ResharingDeal, SigningShare } from '@quorumsign/frost';
 import type { ChainDeal, Deal, ResharedChain } from '../../gen/cosigner/cosigner.js';
 import { concat } from '../../signing/bytes.js';
-import { isFrostErrorByPeer, PeerInputError, readFromPeer } from '../../signing/errors.js';
+import { badInput, isFrostErrorByPeer, readFromPeer } from '../../signing/errors.js';
 import type { KeyShareSet, SharedChain } from '../../signing/types.js';
 import { byChainId, epochOf, type NamedChange, resharingPlan } from '../planning/epoch-change.js';
 import { forEachKey, type Slices } from './sliced.js';
@@ -56,7 +57,7 @@ export function* makeDeals(
 /**
  * Verifies what a dealer has sent.
  *
- * @throws PeerInputError `DEAL_REFUSED`
+ * @throws Problem `DEAL_REFUSED`
  */
 export function* verifyDeal(
   { change }: NamedChange,
@@ -117,6 +118,6 @@ function contextOf(id: string, { chainId }: ResharedChain): Uint8Array {
   return concat(new TextEncoder().encode(`${id} `), new TextEncoder().encode(chainId));
 }
 
-function refused(problem: string): PeerInputError {
-  return new PeerInputError({ code: 'DEAL_REFUSED', problem });
+function refused(problem: string): Problem {
+  return badInput('DEAL_REFUSED', problem);
 }

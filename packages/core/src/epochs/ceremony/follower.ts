@@ -17,8 +17,7 @@ import { findChange, isGivenUp } from '../planning/change-record.js';
 import { type NamedChange, nameChange, problemOfChains } from '../planning/epoch-change.js';
 import { Agreements } from '../proofs/agreements.js';
 import { Closings } from '../proofs/closings.js';
-import { readEnd } from '../proofs/epoch-end.js';
-import { KnownHolders } from '../proofs/known-holders.js';
+import { KnownHolders, readEnd } from '../proofs/known-holders.js';
 import type { CeremonyDeps } from './ceremony-deps.js';
 import type { CeremonyContext } from './ceremony-state.js';
 
@@ -62,7 +61,7 @@ export class Follower {
    * A peer says how an epoch ends. If t of its members agree on another change than the current
    * one, this cosigner follows them.
    *
-   * @throws PeerInputError
+   * @throws Problem `peer-input`
    */
   learnEnd(end: EpochEnd, { change: id, agreements, closings }: CeremonyMessage): void {
     const { change, holders } = end;

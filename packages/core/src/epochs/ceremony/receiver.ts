@@ -52,7 +52,7 @@ export class Receiver {
     return this.#statement;
   }
 
-  /** A deal has come. @throws PeerInputError `DEAL_REFUSED` */
+  /** A deal has come. @throws Problem `DEAL_REFUSED` */
   receive(dealer: string, deal: Deal): void {
     const { named } = this.#context;
     const from = dealersOf(named.change).find(({ name }) => name === dealer)?.identifier;
@@ -73,7 +73,7 @@ export class Receiver {
     return dealer;
   }
 
-  /** Verifies a deal for one more key, or makes one more share. @throws PeerInputError `DEAL_REFUSED` */
+  /** Verifies a deal for one more key, or makes one more share. @throws Problem `DEAL_REFUSED` */
   work(): void {
     const dealer = this.verifies;
     if (dealer === undefined) this.#combine();

@@ -27,7 +27,7 @@ const PARTIES_MAX = 32;
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 /** Length of a holder with its attestation and a commitment. */
 const HOLDER_BYTES = 128;
-/** Length of what one closing says of a member, and of the marks of a chain in all its lives, at most. */
+/** Length of what one closing says of a member, and of the marks of a chain under all its reset numbers, at most. */
 const MEMBER_BYTES_MAX = 256;
 const MARKS_BYTES_MAX = 1280;
 /** Room for signatures in a closing: so much for each of so many keys. More keys share it. */

@@ -4,7 +4,7 @@
  */
 
 import type { EpochChange } from '../../gen/cosigner/cosigner.js';
-import { PeerInputError } from '../../signing/errors.js';
+import { badInput } from '../../signing/errors.js';
 import { type NamedChange, nameChange, problemOf } from './epoch-change.js';
 
 interface ProposalDeps {
@@ -41,12 +41,12 @@ export class Proposals {
     if (this.#own !== undefined) this.#deps.send(peer, this.#own);
   }
 
-  /** @throws PeerInputError `PROPOSAL_REFUSED` */
+  /** @throws Problem `PROPOSAL_REFUSED` */
   hear(peer: string, change: EpochChange): void {
     const expected = this.#deps.cluster;
     const problem =
       change.cluster === expected ? problemOf(change) : `expected one of ${expected}, found one of ${change.cluster}`;
-    if (problem !== undefined) throw new PeerInputError({ code: 'PROPOSAL_REFUSED', problem });
+    if (problem !== undefined) throw badInput('PROPOSAL_REFUSED', problem);
     this.#byPeer.set(peer, nameChange(change, this.#deps.sha256));
   }
 

@@ -6,7 +6,7 @@
 
 import type { Frost, SigningShare } from '@quorumsign/frost';
 import type { Agreement, EpochChange, EpochMember } from '../../gen/cosigner/cosigner.js';
-import { PeerInputError } from '../../signing/errors.js';
+import { badInput } from '../../signing/errors.js';
 import type { NamedChange } from '../planning/epoch-change.js';
 
 interface AgreementDeps {
@@ -62,7 +62,7 @@ export class Agreements {
     return this.size >= this.#named.change.fromThreshold;
   }
 
-  /** @throws PeerInputError `AGREEMENT_REFUSED` */
+  /** @throws Problem `AGREEMENT_REFUSED` */
   add(agreement: Agreement): void {
     const { member, attestation } = agreement;
     if (this.#all.has(member)) return;
@@ -71,7 +71,7 @@ export class Agreements {
     const { frost, sha256 } = this.#deps;
     if (key === undefined || !frost.verifyAttestation(key, sha256(idBytes), attestation)) {
       const problem = `expected member ${member} of the old epoch to have attested it, found another attestation`;
-      throw new PeerInputError({ code: 'AGREEMENT_REFUSED', problem });
+      throw badInput('AGREEMENT_REFUSED', problem);
     }
     this.#all.set(member, agreement);
   }

@@ -5,20 +5,20 @@
  */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
+import { highestOf } from '../../signing/holds/agreement.js';
 import type { MemberMark } from '../../signing/holds/claims.js';
 import { layered, sureMark, typedFloors } from '../../signing/holds/floors.js';
-import { highestOf } from '../../signing/holds/highest-of.js';
 import { isAbove } from '../../signing/is-above.js';
-import { type ChainRecord, NO_RECORD, recordInLife } from '../../signing/storage/chain-record.js';
+import { type ChainRecord, NO_RECORD, recordUnder } from '../../signing/storage/chain-record.js';
 import { type Carrying, markOfOther, tooHigh } from './carried-marks.js';
 import type { VerifiedClosing } from './closings.js';
 
 export interface ClosedChain {
   readonly chainId: string;
-  readonly life: number;
+  readonly resetNumber: number;
   /** The member stays, and as many must sign as before. */
   readonly keepsOwnFloors: boolean;
-  /** With their marks in that life. */
+  /** With their marks under that reset number. */
   readonly closings: readonly VerifiedClosing[];
 }
 
@@ -52,8 +52,8 @@ export function coversToBegin(
   return layered(markOfOther(chainId, covered, { ...carrying, own: sureMark(own) }), floors).covers;
 }
 
-function recordOf({ records }: VerifiedClosing, { chainId, life }: ClosedChain): ChainRecord {
-  return recordInLife(records?.get(chainId) ?? NO_RECORD, life);
+function recordOf({ records }: VerifiedClosing, { chainId, resetNumber }: ClosedChain): ChainRecord {
+  return recordUnder(records?.get(chainId) ?? NO_RECORD, resetNumber);
 }
 
 function withMark(closing: VerifiedClosing, { chainId }: ClosedChain, mark: MarkRecord | undefined): VerifiedClosing {

@@ -4,12 +4,11 @@
  * members can sign from now on.
  */
 
-import { believedWithdrawn } from '../../signing/holds/floors.js';
-import { believed } from '../../signing/holds/following.js';
-import { highestReachedBy } from '../../signing/holds/highest-of.js';
+import { highestReachedBy, lastEnded, openHold } from '../../signing/holds/agreement.js';
+import { believedCorrected } from '../../signing/holds/floors.js';
 import { endsSecondSigner } from '../../signing/holds/resuming.js';
-import { afterMark, type ChainRecord, NO_RECORD, recordInLife } from '../../signing/storage/chain-record.js';
-import type { Beginner } from './carried-lives.js';
+import { afterMark, type ChainRecord, NO_RECORD, recordUnder } from '../../signing/storage/chain-record.js';
+import type { Beginner } from './carried-resets.js';
 import type { VerifiedClosing } from './closings.js';
 
 /** A member may be the only one that knows a chain. A Byzantine one must not fill the others' stores. */
@@ -18,7 +17,7 @@ export const LONE_CHAINS_MAX = 16;
 export interface RecordCarrying extends Pick<Beginner, 'threshold' | 'margin' | 'isNew' | 'lowersThreshold'> {
   readonly own: ChainRecord | undefined;
   /** In which the member begins. */
-  readonly life: number;
+  readonly resetNumber: number;
   readonly wallMs: number;
 }
 
@@ -29,7 +28,7 @@ export function chainsToCarry(
   margin: number,
 ): Set<string> {
   const named = closings.map(
-    ({ marks, lives, records }) => new Set([...marks.keys(), ...(lives?.keys() ?? []), ...(records?.keys() ?? [])]),
+    ({ marks, resets, records }) => new Set([...marks.keys(), ...(resets?.keys() ?? []), ...(records?.keys() ?? [])]),
   );
   const shared = named.flatMap((ids) => [...ids].filter((id) => named.filter((each) => each.has(id)).length > margin));
   const sure = new Set([...known, ...shared]);
@@ -46,10 +45,12 @@ export function recordToBegin(
   closings: readonly VerifiedClosing[],
   carrying: RecordCarrying,
 ): ChainRecord | undefined {
-  const { life, isNew, lowersThreshold } = carrying;
+  const { resetNumber, isNew, lowersThreshold } = carrying;
   const own = carrying.own && afterMark(carrying.own);
   if (closings.every(({ records }) => records === undefined)) return own;
-  const all = closings.flatMap(({ records }) => records?.get(chainId) ?? []).map((each) => recordInLife(each, life));
+  const all = closings
+    .flatMap(({ records }) => records?.get(chainId) ?? [])
+    .map((each) => recordUnder(each, resetNumber));
   const theirs = agreedRecord(all, carrying);
   if (own === undefined || (isNew && own.number <= theirs.number)) {
     const isListed = isNew && all.some(({ entry }) => entry !== 'gone');
@@ -57,28 +58,29 @@ export function recordToBegin(
   }
   if (!lowersThreshold) return own;
   const { hold, number } = theirs.hold !== undefined && theirs.number > own.number ? theirs : own;
-  const mine = recordInLife(own, life);
-  return { ...mine, hold, number, foreign: mine.foreign ?? theirs.foreign };
+  const mine = recordUnder(own, resetNumber);
+  return { ...mine, hold, number, provenVote: mine.provenVote ?? theirs.provenVote };
 }
 
-function agreedRecord(all: readonly ChainRecord[], { threshold, margin, life, wallMs }: RecordCarrying): ChainRecord {
-  const free = all.filter(({ hold }) => hold === undefined);
-  const ended = believed(free, margin)?.number;
+function agreedRecord(
+  all: readonly ChainRecord[],
+  { threshold, margin, resetNumber, wallMs }: RecordCarrying,
+): ChainRecord {
+  const ended = lastEnded(all, margin);
   const resumed = highestReachedBy(
     margin + 1,
     all.map((each) => each.resumed),
   );
-  const proofs = all.filter((each) => each.foreign && !endsSecondSigner({ number: ended ?? 0, resumed }, each));
-  const { foreign, isEveryKey } = proofs[margin] ?? NO_RECORD;
-  const withdrawn = believedWithdrawn(
-    all.map((each) => each.withdrawn),
+  const proofs = all.filter((each) => each.provenVote && !endsSecondSigner({ number: ended ?? 0, resumed }, each));
+  const { provenVote, isEveryKey } = proofs[margin] ?? NO_RECORD;
+  const correctedFloors = believedCorrected(
+    all.map((each) => each.correctedFloors),
     margin,
   );
-  const record = { ...NO_RECORD, life, resumed, foreign, isEveryKey, withdrawn };
-  const held = free.length >= threshold ? [] : all.filter(({ hold, number }) => hold && number > (ended ?? 0));
-  const [last, sure] = [believed(held, 0), believed(held, margin)];
-  if (last === undefined) return ended === undefined ? record : { ...record, hold: undefined, number: ended };
+  const record = { ...NO_RECORD, resetNumber, resumed, provenVote, isEveryKey, correctedFloors };
+  const isSigned = all.filter(({ hold }) => hold === undefined).length >= threshold;
+  const open = isSigned ? undefined : openHold(all, margin, wallMs);
+  if (open === undefined) return ended === undefined ? record : { ...record, hold: undefined, number: ended };
   // The word of too few holds only this member, and only until the next resume.
-  const number = Math.max(sure?.number ?? (ended ?? 0) + 1, Math.min(last.number, Math.floor(wallMs)));
-  return { ...record, hold: sure?.hold ?? 'standby', number };
+  return { ...record, hold: open.sure?.hold ?? 'standby', number: open.number };
 }

@@ -4,6 +4,7 @@
  * on, and nobody can invent or change it.
  */
 
+import type { Problem } from '@quorumsign/base';
 import type { Frost, SigningShare } from '@quorumsign/frost';
 import { CHAIN_ID_BYTES_MAX, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import {
@@ -16,11 +17,11 @@ import {
   type StorePosition,
 } from '../../gen/cosigner/cosigner.js';
 import { concat } from '../../signing/bytes.js';
-import { isMarkError, PeerInputError, readFromPeer } from '../../signing/errors.js';
+import { badInput, isMarkError, readFromPeer } from '../../signing/errors.js';
 import { isWellFormedPosition } from '../../signing/fence/fence-rule.js';
 import { isWellFormed } from '../../signing/replication/entry-data.js';
-import { type Lives, lifeOf, marksByLife } from '../../signing/resets/chain-lives.js';
-import { bareUnless, closedLives, type LaterLives, readClosedLives } from '../../signing/resets/closed-lives.js';
+import { marksByResetNumber, type ResetsByChain, resetNumberOf } from '../../signing/resets/chain-resets.js';
+import { bareUnless, closedResets, type LaterResets, readClosedResets } from '../../signing/resets/closed-resets.js';
 import { afterMark, type ChainRecords, readRecord, sentRecord } from '../../signing/storage/chain-record.js';
 import { decodeFromPeer } from '../../signing/wire/peer-decoding.js';
 import { rawField } from '../../signing/wire/raw-fields.js';
@@ -45,7 +46,7 @@ export interface ClosingMember {
   readonly peerStores: ReadonlyMap<string, StorePosition>;
   readonly marks: readonly MarkRecord[];
   readonly ceiling?: (chainId: string) => bigint | undefined;
-  readonly lives?: Lives | undefined;
+  readonly resets?: ResetsByChain | undefined;
   readonly chainRecords?: ChainRecords | undefined;
   readonly wasRecovered?: boolean | undefined;
   readonly results: readonly Result[];
@@ -58,12 +59,12 @@ export interface VerifiedClosing {
   readonly position: StorePosition;
   /** The positions that the member remembers of the stores of the others, by name. */
   readonly remembered: ReadonlyMap<string, StorePosition>;
-  /** Of the first life of each chain, also of those that the change does not pass on. */
+  /** Of reset number 0 of each chain, also of those that the change does not pass on. */
   readonly marks: ReadonlyMap<string, MarkRecord>;
-  /** By chain: the highest height that the member would have signed, in the life in which it signed. */
+  /** By chain: the highest height that the member would have signed, under its own reset number. */
   readonly ceilings?: ReadonlyMap<string, bigint | undefined> | undefined;
   /** By chain that was reset. */
-  readonly lives?: ReadonlyMap<string, LaterLives> | undefined;
+  readonly resets?: ReadonlyMap<string, LaterResets> | undefined;
   /** Undefined: its release has none. */
   readonly records?: ChainRecords | undefined;
   readonly wasRecovered?: boolean | undefined;
@@ -78,7 +79,7 @@ interface ClosingDeps {
 export function makeClosing({ change, idBytes }: NamedChange, member: ClosingMember, deps: ClosingDeps): Closing {
   const signedLast = member.marks.toSorted((a, b) => b.timeMs - a.timeMs).map(({ chainId }) => chainId);
   const passedOn = byChainId(change.chains);
-  const others = [...new Set([...signedLast, ...(member.lives?.keys() ?? [])])].filter(
+  const others = [...new Set([...signedLast, ...(member.resets?.keys() ?? [])])].filter(
     (chainId) => !passedOn.has(chainId),
   );
   const results = resultsByChain(member.results);
@@ -118,7 +119,7 @@ function contentOf(
 ): Uint8Array {
   const { identifier, position, peerStores } = member;
   const firstMark = (chainId: string, keepsBytes: boolean): ReportedMark | undefined => {
-    const mark = marksByLife(member, chainId).get(0);
+    const mark = marksByResetNumber(member, chainId).get(0);
     return mark && reportedMark(bareUnless(keepsBytes, mark), true);
   };
   return ClosingContent.encode({
@@ -129,10 +130,10 @@ function contentOf(
       const last = count === 0 ? [] : (results.get(chainId) ?? []).slice(-count);
       const highest = member.ceiling?.(chainId);
       const ceiling = highest !== undefined && highest > CEILING_MAX ? CEILING_MAX : highest;
-      return { chainId, mark: firstMark(chainId, lifeOf(member, chainId) === 0), results: last, ceiling };
+      return { chainId, mark: firstMark(chainId, resetNumberOf(member, chainId) === 0), results: last, ceiling };
     }),
     others: others.flatMap((chainId) => firstMark(chainId, false) ?? []),
-    lives: closedLives(member, [...change.chains.map(({ chainId }) => chainId), ...others]),
+    lives: closedResets(member, [...change.chains.map(({ chainId }) => chainId), ...others]),
     records: {
       chains: [...(member.chainRecords ?? [])].map(([chainId, record]) => {
         const resumed = record.resumed && bareUnless(false, record.resumed);
@@ -193,7 +194,7 @@ export class Closings {
    * as good.
    *
    * @returns whether it is new
-   * @throws PeerInputError `CLOSING_REFUSED`, `FRAME_MALFORMED`, `MARK_REFUSED`
+   * @throws Problem `CLOSING_REFUSED`, `FRAME_MALFORMED`, `MARK_REFUSED`
    */
   add(closing: Closing): boolean {
     // The data that is kept of all members must fit into one record of the store.
@@ -251,7 +252,7 @@ export class Closings {
       remembered,
       marks,
       ceilings: new Map(chains.map(({ chainId, ceiling }) => [chainId, ceiling])),
-      lives: readClosedLives(content.lives),
+      resets: readClosedResets(content.lives),
       records,
       wasRecovered,
       results,
@@ -263,6 +264,6 @@ function isPassedOn({ chains }: EpochChange, chainId: string): boolean {
   return chains.some((chain) => chain.chainId === chainId);
 }
 
-function refused(problem: string): PeerInputError {
-  return new PeerInputError({ code: 'CLOSING_REFUSED', problem });
+function refused(problem: string): Problem {
+  return badInput('CLOSING_REFUSED', problem);
 }

@@ -8,16 +8,16 @@
  * unless it has the key.
  */
 
+import type { Problem } from '@quorumsign/base';
+import { isProblem } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
 import { equalBytes } from '@quorumsign/sign-state';
-import type { Holders } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex, concat } from '../../signing/bytes.js';
-import { isFrostErrorByPeer, PeerInputError, readFromPeer } from '../../signing/errors.js';
+import type { EpochEnd, Holders } from '../../gen/cosigner/cosigner.js';
+import { bytesToHex, concat, NOTHING } from '../../signing/bytes.js';
+import { badInput, isFrostErrorByPeer, readFromPeer } from '../../signing/errors.js';
 import type { KeyShareSet } from '../../signing/types.js';
 import { holdersNeeded } from '../ceremony/ceremony-rules.js';
-import type { NamedChange } from '../planning/epoch-change.js';
-
-const NOTHING = new Uint8Array();
+import { type NamedChange, nameChange, problemAfter, problemOf } from '../planning/epoch-change.js';
 
 export interface HolderDeps {
   readonly frost: Frost;
@@ -63,7 +63,7 @@ export class KnownHolders {
    * A member states that it holds its shares. Only its first statement counts, because a member
    * makes its shares once.
    *
-   * @throws PeerInputError `HOLDERS_REFUSED`
+   * @throws Problem `HOLDERS_REFUSED`
    */
   hear(member: number, holders: Holders): void {
     if (this.#statements.has(member)) return;
@@ -74,7 +74,7 @@ export class KnownHolders {
     this.#prove(nameOf(holders));
   }
 
-  /** Somebody passes a proof on. @throws PeerInputError `HOLDERS_REFUSED` */
+  /** Somebody passes a proof on. @throws Problem `HOLDERS_REFUSED` */
   learn(proof: Holders): void {
     if (this.#proof !== undefined) return;
     const needed = holdersNeeded(this.#named.change);
@@ -133,6 +133,35 @@ function nameOf({ digest, commitments }: Holders): string {
   return [digest, ...commitments].map(bytesToHex).join(' ');
 }
 
-function refused(problem: string): PeerInputError {
-  return new PeerInputError({ code: 'HOLDERS_REFUSED', problem });
+function refused(problem: string): Problem {
+  return badInput('HOLDERS_REFUSED', problem);
+}
+
+/**
+ * The end of an epoch is the change that follows on it, with such a proof. It proves itself to every member, whoever
+ * forwards it. So no operator has to authorise it there: t members have passed the key on already.
+ *
+ * @returns the change; undefined if it does not follow on the epoch of this key share set
+ * @throws Problem `HOLDERS_REFUSED` for a false proof
+ */
+export function readEnd(
+  { change, holders }: EpochEnd,
+  shareSet: KeyShareSet | undefined,
+  deps: HolderDeps,
+): NamedChange | undefined {
+  if (change === undefined || holders === undefined || shareSet === undefined) return undefined;
+  if (problemOf(change) !== undefined || problemAfter(change, shareSet) !== undefined) return undefined;
+  const named = nameChange(change, deps.sha256);
+  new KnownHolders(named, deps, undefined).learn(holders);
+  return named;
+}
+
+/** Whether the epoch of this key share set can end so. */
+export function isEndOf(shareSet: KeyShareSet | undefined, end: EpochEnd, deps: HolderDeps): boolean {
+  try {
+    return readEnd(end, shareSet, deps) !== undefined;
+  } catch (error) {
+    if (isProblem(error, 'peer-input')) return false;
+    throw error;
+  }
 }

@@ -228,7 +228,7 @@ export interface SignedPrecommit {
   signature: Uint8Array;
 }
 
-/** Also a record of the store. The last record of each chain counts, and only in its life. */
+/** Also a record of the store. The last record of each chain counts, and only under its reset number. */
 export interface PauseRecord {
   version: number;
   chainId: string;
@@ -284,9 +284,9 @@ export interface NamedPosition {
   position: StorePosition | undefined;
 }
 
-/** A chain that begins again under the same id begins its next life (ADR 25). */
+/** A chain that begins again under the same id gets the next reset number (ADR 25). */
 export interface CurrentLives {
-  /** A chain that is missing is in its first life, 0. */
+  /** A chain that is missing has the reset number 0. */
   chains: CurrentLife[];
 }
 
@@ -481,7 +481,7 @@ export interface ClosingContent {
   chains: ClosedChain[];
   /** Of chains that the change does not pass on: they may come back. Without sign bytes. */
   others: ReportedMark[];
-  /** Of the chains that were reset. The marks above are always those of the first life. */
+  /** Of the chains that were reset. The marks above are always those of reset number 0. */
   lives?:
     | ClosedLives
     | undefined;
@@ -501,7 +501,7 @@ export interface ClosedLives {
 
 export interface ClosedChainLives {
   chainId: string;
-  /** The life in which the member signed. */
+  /** The reset number under which the member signed. */
   life: number;
   marks: ClosedLifeMark[];
 }
@@ -766,7 +766,7 @@ export interface ForwardRequest {
   node: string;
   /** Identifiers of the members that the sender is connected with, and its own. */
   reached: number[];
-  /** The sender's life of the chain; missing: 0. */
+  /** The sender's reset number of the chain; missing: 0. */
   life?:
     | number
     | undefined;
@@ -802,7 +802,7 @@ export interface EntryData {
 
 export interface Intent {
   signBytes: Uint8Array;
-  /** The life of the chain; missing: 0. A cosigner in another life ignores the intent. */
+  /** The reset number of the chain; missing: 0. A cosigner under another reset number ignores the intent. */
   life?: number | undefined;
 }
 
@@ -971,7 +971,7 @@ export interface DealtTo {
 }
 
 /**
- * In which life of a chain this store signs, and its marks of the other lives. The last record of
+ * Under which reset number of a chain this store signs, and its marks of the other reset numbers. The last record of
  * each chain counts. The chain's mark and height budget before it are void.
  */
 export interface LivesRecord {
@@ -981,7 +981,7 @@ export interface LivesRecord {
   others: StoredLifeMark[];
   /** When an operator last reset the chain here, ms since 1970; 0: never. */
   resetMs: bigint;
-  /** Height of the floor with which that reset began a life that had no mark; 0: none. */
+  /** Height of the floor with which that reset began a reset number that had no mark; 0: none. */
   floor: bigint;
   /** How many batches `state reset` has written for this chain. The fence does not count them. */
   batches: number;

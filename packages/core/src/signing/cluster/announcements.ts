@@ -2,8 +2,8 @@
  * When this cosigner tells its peers which chains it serves and holds (ADR 36): at a connection, at a
  * change, and as a reminder. A peer that has missed a frame is told everything again.
  *
- * Features and lives cannot change while a core runs, and need no rule. The features are in every
- * frame, and the lives go with every position of the store.
+ * Features and resets cannot change while a core runs, and need no rule. The features are in every
+ * frame, and the resets go with every position of the store.
  */
 
 import { Periodic } from '../periodic.js';
@@ -15,7 +15,7 @@ const REMINDER_MS = 1000;
 /** The notes of `holds/`, which decides what they say and who believes them. */
 export interface ChainNotes {
   tell(chainId: string, peers: Iterable<string>): void;
-  /** The chain is held, or a command or a suspect precommit is open. */
+  /** The chain is held, or a command or a suspected vote is open. */
   isUnsettled(chainId: string): boolean;
   /** A peer that was away may have missed something about the chain. */
   hasHistory(chainId: string): boolean;

@@ -3,12 +3,12 @@
  * member. Requests, signer sets, the leader policy and the status all read it here.
  *
  * A member announces only facts about itself. They decide whether it is asked and who leads. They
- * never release a share, hold a chain or move this cosigner to another life.
+ * never release a share, hold a chain or move this cosigner to another reset number.
  */
 
 import type { CurrentLife, CurrentLives, Frame, ServedChainIds } from '../../gen/cosigner/cosigner.js';
-import type { OwnLives } from '../resets/own-lives.js';
-import type { Ailment, LifeMismatch, SickMember, Signers } from '../status-types.js';
+import type { OwnResets } from '../resets/chain-resets.js';
+import type { Ailment, ResetMismatch, SickMember, Signers } from '../status-types.js';
 import type { CoreChain, CoreOptions, Priority } from '../types.js';
 import { Ailments, type Circumstances, HUNG_MS } from './ailments.js';
 import type { Delays } from './vitals.js';
@@ -26,11 +26,11 @@ const WORTH: Readonly<Record<Priority, number>> = { low: 1, normal: 2 ** 13, hig
 
 export type CanSign =
   | { readonly ok: true }
-  | { readonly ok: false; readonly reason: 'AWAY' | 'NOT_ADMITTED' | 'NOT_SERVED' | 'OTHER_LIFE' | 'HELD' };
+  | { readonly ok: false; readonly reason: 'AWAY' | 'NOT_ADMITTED' | 'NOT_SERVED' | 'OTHER_RESET_NUMBER' | 'HELD' };
 
 const CAUSES: Partial<Record<Extract<CanSign, { ok: false }>['reason'], string>> = {
   NOT_SERVED: 'does not serve it: give that cosigner its entry and key share',
-  OTHER_LIFE: 'has another reset number than the cosigners that can sign it',
+  OTHER_RESET_NUMBER: 'has another reset number than the cosigners that can sign it',
   HELD: 'holds it: quorumsign status on that cosigner says why',
 };
 
@@ -53,7 +53,7 @@ export interface Member {
 export interface ClusterViewDeps {
   readonly options: Pick<CoreOptions, 'name' | 'members' | 'threshold'>;
   readonly chains: ReadonlyMap<string, Pick<CoreChain, 'priority'>>;
-  readonly lives: OwnLives;
+  readonly resets: OwnResets;
   nowMs(): number;
   isHeld(chainId: string): boolean;
   isConnected(peer: string): boolean;
@@ -68,7 +68,7 @@ interface MemberRecord {
   /** Those that are not normal. Undefined: it is away. */
   priorities?: ReadonlyMap<string | undefined, Priority> | undefined;
   /** Only the chains that it has reset. */
-  lives: ReadonlyMap<string, CurrentLife>;
+  resets: ReadonlyMap<string, CurrentLife>;
   /** What its last note of each served chain said. */
   readonly held: Map<string, boolean>;
   askedMs: number;
@@ -84,7 +84,7 @@ export class ClusterView {
   #distrusted: { readonly name: string; readonly untilMs: number } | undefined;
 
   constructor(deps: ClusterViewDeps) {
-    const { options, chains, lives } = deps;
+    const { options, chains, resets } = deps;
     this.#deps = deps;
     this.#self = options.name;
     this.#names = options.members.map(({ name }) => name);
@@ -96,7 +96,7 @@ export class ClusterView {
       const isSelf = name === options.name;
       this.#records.set(name, {
         served: isSelf ? chains : undefined,
-        lives: byChain(isSelf ? lives.sent : undefined),
+        resets: byChain(isSelf ? resets.sent : undefined),
         held: new Map(),
         askedMs: Number.NEGATIVE_INFINITY,
         reachesAll: true,
@@ -119,17 +119,17 @@ export class ClusterView {
   }
 
   /**
-   * A peer has sent the position of its store, and its lives with it.
+   * A peer has sent the position of its store, and its resets with it.
    *
    * @returns the chains that it has reset since it was last heard
    */
-  heardLives(peer: string, lives: CurrentLives | undefined): string[] {
+  heardResets(peer: string, resets: CurrentLives | undefined): string[] {
     const record = this.#records.get(peer);
     if (record === undefined) return [];
-    const before = record.lives;
-    record.lives = byChain(lives);
-    return (lives?.chains ?? []).flatMap(({ chainId, resets }) =>
-      (before.get(chainId)?.resets ?? 0) === resets ? [] : chainId,
+    const before = record.resets;
+    record.resets = byChain(resets);
+    return (resets?.chains ?? []).flatMap(({ chainId, resets: count }) =>
+      (before.get(chainId)?.resets ?? 0) === count ? [] : chainId,
     );
   }
 
@@ -146,7 +146,7 @@ export class ClusterView {
     this.#distrusted = { name, untilMs: this.#deps.nowMs() + DISTRUST_MS };
   }
 
-  /** The peer may come back with other chains. Its lives stay, to show a reset in between. */
+  /** The peer may come back with other chains. Its resets stay, to show a reset in between. */
   disconnected(peer: string): void {
     const record = this.#records.get(peer);
     if (record === undefined) return;
@@ -217,7 +217,8 @@ export class ClusterView {
     if (!this.#isPresent(member)) return { ok: false, reason: 'AWAY' };
     if (!this.#deps.isAdmitted(member)) return { ok: false, reason: 'NOT_ADMITTED' };
     if (!this.mayServe(member, chainId)) return { ok: false, reason: 'NOT_SERVED' };
-    if (this.#life(member, chainId) !== this.#life(leader, chainId)) return { ok: false, reason: 'OTHER_LIFE' };
+    if (this.#resetNumber(member, chainId) !== this.#resetNumber(leader, chainId))
+      return { ok: false, reason: 'OTHER_RESET_NUMBER' };
     return this.#holds(member, chainId) ? { ok: false, reason: 'HELD' } : { ok: true };
   }
 
@@ -273,8 +274,8 @@ export class ClusterView {
   leaderProblem(leader: string | undefined, chainId: string): string | undefined {
     if (leader === undefined || !this.needsOtherLeader(leader, chainId)) return undefined;
     const verdict = this.canSign(leader, chainId, leader);
-    // If it could give its own share, the chain's signers are in another life.
-    const cause = CAUSES[verdict.ok ? 'OTHER_LIFE' : verdict.reason];
+    // If it could give its own share, the chain's signers have another reset number.
+    const cause = CAUSES[verdict.ok ? 'OTHER_RESET_NUMBER' : verdict.reason];
     return cause && `${chainId} is not signed, because the leader ${leader} ${cause}`;
   }
 
@@ -286,19 +287,19 @@ export class ClusterView {
     return `${chainId} needs ${threshold} cosigners, and is not served by ${lacking.join(' and ')}: give them its entry and key share, or remove it here`;
   }
 
-  /** Whether a member is in this cosigner's life of a chain. */
-  sharesLife(member: string, chainId: string): boolean {
-    return this.#life(member, chainId) === this.#life(this.#self, chainId);
+  /** Whether a member has this cosigner's reset number of a chain. */
+  hasSameResetNumber(member: string, chainId: string): boolean {
+    return this.#resetNumber(member, chainId) === this.#resetNumber(this.#self, chainId);
   }
 
-  /** @returns undefined if all connected peers are in this cosigner's life of the chain */
-  mismatch(chainId: string): LifeMismatch | undefined {
-    if (this.#names.every((name) => this.sharesLife(name, chainId) || !this.#isPresent(name))) return undefined;
+  /** @returns undefined if all connected peers have this cosigner's reset number of the chain */
+  mismatch(chainId: string): ResetMismatch | undefined {
+    if (this.#names.every((name) => this.hasSameResetNumber(name, chainId) || !this.#isPresent(name))) return undefined;
     const { threshold } = this.#deps.options;
     const present = this.#names.filter((name) => this.#isPresent(name)).sort();
-    const lives = present.map((cosigner) => ({ cosigner, life: this.#life(cosigner, chainId) }));
-    const signsHere = present.filter((name) => this.sharesLife(name, chainId)).length >= threshold;
-    return { chainId, threshold, lives, signsHere };
+    const resets = present.map((cosigner) => ({ cosigner, resetNumber: this.#resetNumber(cosigner, chainId) }));
+    const signsHere = present.filter((name) => this.hasSameResetNumber(name, chainId)).length >= threshold;
+    return { chainId, threshold, resets, signsHere };
   }
 
   #canReplace(standIns: readonly string[], member: string, chainId?: string): boolean {
@@ -335,15 +336,15 @@ export class ClusterView {
     return member === this.#self || this.#deps.isConnected(member);
   }
 
-  #life(member: string, chainId: string): number {
-    return this.#records.get(member)?.lives.get(chainId)?.life ?? 0;
+  #resetNumber(member: string, chainId: string): number {
+    return this.#records.get(member)?.resets.get(chainId)?.life ?? 0;
   }
 
   /** A hold is meant for the whole cluster. So a peer shares this cosigner's hold until it says otherwise. */
   #holds(member: string, chainId: string): boolean {
     const { chains, isHeld } = this.#deps;
     const said = this.#records.get(member)?.held.get(chainId);
-    return said ?? (chains.has(chainId) && isHeld(chainId) && this.sharesLife(member, chainId));
+    return said ?? (chains.has(chainId) && isHeld(chainId) && this.hasSameResetNumber(member, chainId));
   }
 
   #chainIds(): Set<string> {
@@ -358,6 +359,6 @@ function prioritiesOf({ chainIds, priorities }: ServedChainIds): MemberRecord['p
   return new Map(levels.flatMap((level) => (priorities?.[level] ?? []).map((at) => [chainIds[at], level] as const)));
 }
 
-function byChain(lives: CurrentLives | undefined): Map<string, CurrentLife> {
-  return new Map(lives?.chains.map((each) => [each.chainId, each]));
+function byChain(resets: CurrentLives | undefined): Map<string, CurrentLife> {
+  return new Map(resets?.chains.map((each) => [each.chainId, each]));
 }

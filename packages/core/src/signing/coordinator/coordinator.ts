@@ -60,7 +60,7 @@ export class Coordinator {
       options.name,
       signer.marks,
       (signBytes) => coordinator.parse(signBytes),
-      (member, chainId) => view.sharesLife(member, chainId),
+      (member, chainId) => view.hasSameResetNumber(member, chainId),
     );
     this.sessions = new Sessions({
       options,

@@ -8,6 +8,7 @@
  * one term is the newer one (`docs/internals/protocol.md`, 'No HRS dies').
  */
 
+import type { Problem } from '@quorumsign/base';
 import {
   CHAIN_ID_BYTES_MAX,
   compareHrs,
@@ -18,7 +19,7 @@ import {
   type Step,
 } from '@quorumsign/sign-state';
 import type { MarkReport } from '../../gen/cosigner/cosigner.js';
-import { isMarkError, PeerInputError, readFromPeer } from '../errors.js';
+import { badInput, isMarkError, readFromPeer } from '../errors.js';
 import type { Marks } from '../signer/marks.js';
 
 export interface KnownMark extends Mark {
@@ -40,7 +41,7 @@ export class MarkReports {
   /**
    * @param own - this cosigner's marks, those in memory included: they need no report
    * @param parse - strict, as `parseSignBytes`
-   * @param isShared - whether a member is in this cosigner's life of a chain. The others do not count
+   * @param isShared - whether a member has this cosigner's reset number of a chain. The others do not count
    */
   constructor(
     self: string,
@@ -65,7 +66,7 @@ export class MarkReports {
    * Takes a report from `member`'s own stream.
    *
    * @returns whether it says anything that was not known
-   * @throws PeerInputError `MARK_REFUSED` when its sign bytes are not canonical or it contradicts
+   * @throws Problem `MARK_REFUSED` when its sign bytes are not canonical or it contradicts
    *   itself: a lie, or a bug of the peer
    */
   merge(member: string, report: MarkReport): boolean {
@@ -160,8 +161,8 @@ function assertBounded(marks: ReadonlyMap<string, KnownMark>, chainId: string): 
     throw refused(`expected a chain id of at most ${CHAIN_ID_BYTES_MAX} bytes, found ${chainId.length}`);
 }
 
-function refused(problem: string): PeerInputError {
-  return new PeerInputError({ code: 'MARK_REFUSED', problem });
+function refused(problem: string): Problem {
+  return badInput('MARK_REFUSED', problem);
 }
 
 function isSame(a: KnownMark, b: KnownMark): boolean {

@@ -12,7 +12,7 @@ import { checkRawBytes, type RawBytesKind } from '@quorumsign/sign-state';
 import type { RawShareRequest } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../bytes.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
-import { ImpossibleError } from '../errors.js';
+import { impossible } from '../errors.js';
 import { noSuchKey, sentKey, withKey } from '../keys/chain-keys.js';
 import type { CoreChain, CoreDeps, CoreMember, CoreOptions, RawOutcome, RawRequest } from '../types.js';
 import type { Sessions } from './sessions.js';
@@ -139,7 +139,7 @@ export class RawSigning {
           );
         },
         finished: ([signature]) => {
-          if (signature === undefined) throw new ImpossibleError('a finished task without a signature');
+          if (signature === undefined) throw impossible('a finished task without a signature');
           this.#finished(task, signature);
         },
       },

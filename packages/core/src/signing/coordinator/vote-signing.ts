@@ -9,7 +9,7 @@
 
 import { equalBytes, formatHrs, hrsKey, type ParsedSignBytes } from '@quorumsign/sign-state';
 import { Refusal, type ShareRequest } from '../../gen/cosigner/cosigner.js';
-import { ImpossibleError } from '../errors.js';
+import { impossible } from '../errors.js';
 import { sentKey } from '../keys/chain-keys.js';
 import type { CoreChain, CoreDeps, CoreMember, CoreOptions, Origin } from '../types.js';
 import type { MarkReports } from './mark-reports.js';
@@ -119,7 +119,7 @@ export class VoteSigning {
     const { message, extension, wantsVote } = vote;
     const before = this.proposedAt(message);
     if (before !== undefined && !equalBytes(before.bytes, message.bytes)) {
-      throw new ImpossibleError(`two messages proposed at ${formatHrs(message)} in one term`);
+      throw impossible(`two messages proposed at ${formatHrs(message)} in one term`);
     }
     let index = this.#deps.ensureIntent(message);
     if (index === undefined) return false;

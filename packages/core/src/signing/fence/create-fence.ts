@@ -5,7 +5,7 @@
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { Admission } from '../../gen/cosigner/cosigner.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
-import type { OwnLives } from '../resets/own-lives.js';
+import type { OwnResets } from '../resets/chain-resets.js';
 import type { Batches } from '../storage/batches.js';
 import { admissionRecord, peerStoreRecord, type RestoredCore } from '../storage/records.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions } from '../types.js';
@@ -18,7 +18,7 @@ interface CreateFenceDeps {
   readonly deps: CoreDeps;
   readonly batches: Batches;
   readonly outbox: Outbox;
-  readonly lives: OwnLives;
+  readonly resets: OwnResets;
   readonly view: ClusterView;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly connections: ReadonlyMap<string, Connection>;
@@ -43,7 +43,7 @@ export function createFence(
     deps,
     batches,
     outbox,
-    lives,
+    resets,
     view,
     chains,
     connections,
@@ -87,7 +87,7 @@ export function createFence(
       name: options.name,
       own: ownStore,
       outbox,
-      lives,
+      resets,
       view,
       marks: () => marks.all(),
       admitted,

@@ -14,7 +14,7 @@
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Frame, KnownStores, StorePosition } from '../../gen/cosigner/cosigner.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
-import type { OwnLives } from '../resets/own-lives.js';
+import type { OwnResets } from '../resets/chain-resets.js';
 import type { HeardStores } from '../storage/records.js';
 import type { Connection, CoreEvent } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
@@ -29,8 +29,8 @@ export interface FenceDeps {
   readonly own: OwnStore;
   readonly outbox: Outbox;
   /** They travel with the positions. So they are known of every peer that is admitted. */
-  readonly lives: OwnLives;
-  readonly view: Pick<ClusterView, 'heardLives' | 'sharesLife'>;
+  readonly resets: OwnResets;
+  readonly view: Pick<ClusterView, 'heardResets' | 'hasSameResetNumber'>;
   /** This cosigner's own marks. A peer whose store was recovered may have forgotten more. */
   marks(): readonly MarkRecord[];
   /** The fence lets a peer in. */
@@ -93,16 +93,16 @@ export class Fence {
   }
 
   /** Reads what a frame says about the stores. @returns whether the rest of the frame counts */
-  take(connection: Connection, { position, remembered, lives, stores }: Frame): boolean {
+  take(connection: Connection, { position, remembered, lives: resets, stores }: Frame): boolean {
     const { peer } = connection;
     if (stores !== undefined) this.#hear(peer, stores);
     // This peer's report may be the last one that this cosigner has waited for.
     const takesPart = !this.#deps.own.isJoining;
     if (position !== undefined)
-      for (const chainId of this.#deps.view.heardLives(peer, lives)) this.#deps.wasReset(peer, chainId);
+      for (const chainId of this.#deps.view.heardResets(peer, resets)) this.#deps.wasReset(peer, chainId);
     if (position !== undefined && remembered !== undefined) {
       this.#unheard.delete(peer);
-      const marks = remembered.marks.filter(({ chainId }) => this.#deps.view.sharesLife(peer, chainId));
+      const marks = remembered.marks.filter(({ chainId }) => this.#deps.view.hasSameResetNumber(peer, chainId));
       this.#deps.own.heard(peer, position.admission, { ...remembered, marks });
     }
     const outside = this.#outside.get(peer);
@@ -149,7 +149,7 @@ export class Fence {
       this.#reportedBatches.set(peer, position.batches);
       const frame = this.#deps.outbox.frame(peer);
       frame.position = position;
-      frame.lives = this.#deps.lives.sent;
+      frame.lives = this.#deps.resets.sent;
     }
   }
 
@@ -215,7 +215,7 @@ export class Fence {
     this.#reportedBatches.set(peer, position.batches);
     const frame = this.#deps.outbox.urgentFrame(peer);
     frame.position = position;
-    frame.lives = this.#deps.lives.sent;
+    frame.lives = this.#deps.resets.sent;
     frame.stores = this.#storesFor(peer);
     frame.remembered = {
       position: this.#stores.get(peer),

@@ -114,7 +114,7 @@ export class OwnStore {
     return this.#position.now(this.#admission);
   }
 
-  /** A peer says what it knows. @throws PeerInputError `MARK_REFUSED` */
+  /** A peer says what it knows. @throws Problem `MARK_REFUSED` */
   heard(peer: string, admission: Admission, { position, marks }: RememberedState): void {
     // Only a store that joins uses the marks. Hundreds come at each connection and each new epoch.
     this.#heard.set(peer, { admission, position, marks: this.isJoining ? marks.map(markFromPeer) : [] });

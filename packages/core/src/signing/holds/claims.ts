@@ -15,7 +15,7 @@ export interface Claim {
   /** The height of a mistyped floor that this claim corrects. */
   readonly replaces?: bigint | undefined;
   /** From peers: the heights of the floors that they have corrected. */
-  readonly withdrawn?: readonly bigint[] | undefined;
+  readonly correctedFloors?: readonly bigint[] | undefined;
   /** The height of the floor once more. It overrules what endpoints say of the chain, but no signature. */
   readonly accepts?: bigint | undefined;
 }
@@ -52,7 +52,7 @@ export interface Evidence {
   /** The last reset: when, in ms since 1970, and the highest mark from before it. */
   readonly reset?: { readonly atMs: number; readonly height: bigint } | undefined;
   /** The heights of floors that were corrected. */
-  readonly withdrawn?: readonly bigint[] | undefined;
+  readonly correctedFloors?: readonly bigint[] | undefined;
   /** Verifies with the chain's keys. */
   isOfKey?(signBytes: Uint8Array, signature: Uint8Array): boolean;
   /** Whether the chain can have reached a floor since this cosigner saw it last. */
@@ -84,7 +84,7 @@ export interface Grant {
   /** The claim's own floor. It counts again if a higher one turns out to be mistyped. */
   readonly claimed: MarkRecord | undefined;
   /** The heights of the typed floors that give way to this one. */
-  readonly withdrawn: readonly bigint[];
+  readonly correctedFloors: readonly bigint[];
   readonly warnings: readonly GateWarning[];
 }
 

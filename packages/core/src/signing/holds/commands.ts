@@ -9,8 +9,9 @@
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
-import { FAR_HEIGHTS_MIN } from '../readings/witnesses.js';
+import { FAR_HEIGHTS_MIN } from '../readings/height-readings.js';
 import type { ChainRecord } from '../storage/chain-record.js';
+import { highestOf, highestReachedBy } from './agreement.js';
 import type { Evidence, MemberMark } from './claims.js';
 import { type HoldContext, highestSigned, ownEvidence } from './context.js';
 import { typedFloors, withoutFloors } from './floors.js';
@@ -18,7 +19,6 @@ import { isSameKey, lacksClaim } from './following.js';
 import { askGate } from './gate.js';
 import { holdText, refusalText } from './gate-words.js';
 import { handedOver } from './hand-over.js';
-import { highestOf, highestReachedBy } from './highest-of.js';
 import { HoldNumbers } from './hold-numbers.js';
 import {
   type Asking,
@@ -124,7 +124,7 @@ export class Commands {
   }
 
   /** Holds a resume against what this cosigner and these peers know. It changes nothing. */
-  judge(order: ResumeOrder, answers: readonly Note[]): Resume | OrderRefused {
+  #judge(order: ResumeOrder, answers: readonly Note[]): Resume | OrderRefused {
     const { keeper, chains } = this.#context;
     const { chainId, claim, hold = this.#numbers.last(chainId, answers) } = order;
     const chain = chains.get(chainId);
@@ -185,7 +185,7 @@ export class Commands {
       command.decided = { number, wasHeld, atMs };
       return undefined;
     }
-    const resume = this.judge(order, answers);
+    const resume = this.#judge(order, answers);
     if ('code' in resume) return resume;
     command.decided = { number: resume.number, wasHeld, atMs, resume };
     command.offer = afterResume(this.#context.keeper.record(chainId), resume);
@@ -194,7 +194,7 @@ export class Commands {
   }
 
   #confirm(command: Command): OrderOutcome | undefined {
-    const { keeper, sight, options } = this.#context;
+    const { keeper, readings, options } = this.#context;
     const { order, decided } = command;
     const { chainId } = order;
     if (decided === undefined) return undefined;
@@ -212,7 +212,7 @@ export class Commands {
     if (resume !== undefined && keeper.of(chainId) !== undefined) return this.#failure(command);
     const missing = this.#missing(stored);
     // Each answer has brought that member's highest sighting.
-    const seen = [sight.sightings.precommit(chainId), ...[own, ...stored].map(({ foreign }) => foreign)];
+    const seen = [readings.shownVotes.precommit(chainId), ...[own, ...stored].map(({ provenVote }) => provenVote)];
     return {
       kind: 'done',
       hold: number,

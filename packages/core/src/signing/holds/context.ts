@@ -1,10 +1,10 @@
 /** What the parts of this folder share, and the evidence that a running cosigner has for the gate. */
 
 import { compareHrs, type Hrs } from '@quorumsign/sign-state';
-import type { Sight } from '../readings/sight.js';
-import { signedMs } from '../readings/sightings.js';
+import type { Readings } from '../readings/readings.js';
+import { signedMs } from '../readings/shown-votes.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
-import type { OwnLives } from '../resets/own-lives.js';
+import type { OwnResets } from '../resets/chain-resets.js';
 import type { Signer } from '../signer/signer.js';
 import type { Batches } from '../storage/batches.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions } from '../types.js';
@@ -17,10 +17,10 @@ export interface HoldContext {
   readonly deps: CoreDeps;
   readonly batches: Batches;
   readonly outbox: Outbox;
-  readonly lives: OwnLives;
+  readonly resets: OwnResets;
   readonly signer: Signer;
   readonly state: ReplicatedState;
-  readonly sight: Sight;
+  readonly readings: Readings;
   readonly keeper: RecordKeeper;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly connections: ReadonlyMap<string, Connection>;
@@ -31,28 +31,28 @@ export interface HoldContext {
 
 /** Without the peers, and without signatures. */
 export function ownEvidence(context: HoldContext, chainId: string): Evidence {
-  const { keeper, sight, signer, lives, margin, verify } = context;
-  const { life = 0, resetMs = 0, others = [] } = lives.all?.get(chainId) ?? {};
-  const earlier = [...others].flatMap(([of, mark]) => (of < life ? mark : []));
+  const { keeper, readings, signer, resets, margin, verify } = context;
+  const { resetNumber = 0, resetMs = 0, others = [] } = resets.all?.get(chainId) ?? {};
+  const earlier = [...others].flatMap(([of, mark]) => (of < resetNumber ? mark : []));
   const height = earlier.reduce((max, mark) => (mark.height > max ? mark.height : max), 0n);
   // This machine's clock may be behind. A vote from before the reset is dated by the same clocks as a state.
   const atMs = Math.max(resetMs, ...earlier.map(({ signBytes }) => (signBytes ? signedMs(signBytes) : 0)));
   return {
     own: keeper.mark(chainId),
     margin,
-    chain: sight.witnesses.evidence(chainId),
-    reset: life === 0 ? undefined : { atMs, height },
-    withdrawn: keeper.record(chainId).withdrawn,
+    chain: readings.heightReadings.evidence(chainId),
+    reset: resetNumber === 0 ? undefined : { atMs, height },
+    correctedFloors: keeper.record(chainId).correctedFloors,
     isOfKey: (signBytes, signature) => verify(chainId, signBytes, signature),
     canBeAt: (floor) => signer.heights.canBeAt(floor),
   };
 }
 
 /** The highest verified signature that this cosigner knows of, whoever made it. */
-export function highestSigned({ sight, keeper, state }: HoldContext, chainId: string): Hrs | undefined {
+export function highestSigned({ readings, keeper, state }: HoldContext, chainId: string): Hrs | undefined {
   return [
-    sight.sightings.highest(chainId),
-    keeper.record(chainId).foreign?.message,
+    readings.shownVotes.highest(chainId),
+    keeper.record(chainId).provenVote?.message,
     state.highestResult(chainId)?.message,
   ]
     .filter((each) => each !== undefined)

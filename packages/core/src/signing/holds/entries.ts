@@ -18,7 +18,7 @@ export interface Entry {
 }
 
 export interface StoreFacts {
-  readonly life: number;
+  readonly resetNumber: number;
   /** The store has a mark or knows a signature of the chain. */
   readonly hasSigned: boolean;
   /** The chain was listed when this release first started on a store without records. */
@@ -33,7 +33,11 @@ export interface EntryVerdict {
 }
 
 export function judgeEntry(stored: ChainRecord | undefined, entry: Entry, facts: StoreFacts): EntryVerdict {
-  const before = stored ?? { ...NO_RECORD, life: facts.life, entry: facts.isUpgrade ? 'unknown' : 'gone' };
+  const before = stored ?? {
+    ...NO_RECORD,
+    resetNumber: facts.resetNumber,
+    entry: facts.isUpgrade ? 'unknown' : 'gone',
+  };
   const keys = keysAfter(before, entry, facts);
   const record: ChainRecord = {
     ...before,

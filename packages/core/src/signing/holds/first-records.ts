@@ -4,7 +4,7 @@
  */
 
 import { isFloor, type MarkRecord } from '@quorumsign/sign-state';
-import { ImpossibleError } from '../errors.js';
+import { impossible } from '../errors.js';
 import { type ChainRecord, NO_RECORD, storedRecord } from '../storage/chain-record.js';
 import { markRecord, newStoreRecords, type RestoredCore } from '../storage/records.js';
 import type { CoreRecord } from '../types.js';
@@ -30,7 +30,7 @@ export function firstChainRecords(
   if (standBy) return [storedRecord(chainId, { ...NO_RECORD, hold: 'standby', number: 1, entry: 'standby' })];
   const own = { mark: store.marks.find((each) => each.chainId === chainId) };
   const verdict = askGate({ chainId, by: 'operator', floor }, { own });
-  if (verdict.kind === 'refused') throw new ImpossibleError(`the first floor of ${chainId}: ${verdict.refusal.code}`);
+  if (verdict.kind === 'refused') throw impossible(`the first floor of ${chainId}: ${verdict.refusal.code}`);
   const mark = verdict.floor;
   const before: ChainRecord = store.chainRecords?.get(chainId) ?? { ...NO_RECORD, entry: 'listed' };
   const { covers } = (mark && isFloor(mark) ? withFloor : withVote)({ ...own, covers: before.covers }, mark);

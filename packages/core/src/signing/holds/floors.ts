@@ -6,8 +6,8 @@
 import { compareHrs, type MarkRecord } from '@quorumsign/sign-state';
 import { isAbove } from '../is-above.js';
 import { FLOORS_MAX } from '../storage/chain-record.js';
+import { highestOf } from './agreement.js';
 import type { MemberMark } from './claims.js';
-import { highestOf } from './highest-of.js';
 
 /** The mark that may stand for votes. No correction goes below it. */
 export function sureMark({ mark, covers }: MemberMark): MarkRecord | undefined {
@@ -49,7 +49,7 @@ export function withoutFloors(member: MemberMark, isWrong: (height: bigint) => b
 }
 
 /** The corrected heights that more members name than may be Byzantine. */
-export function believedWithdrawn(lists: readonly (readonly bigint[])[], margin: number): bigint[] {
+export function believedCorrected(lists: readonly (readonly bigint[])[], margin: number): bigint[] {
   const isBelieved = (height: bigint): boolean => lists.filter((each) => each.includes(height)).length > margin;
   return [...new Set(lists.flat())].filter(isBelieved).slice(-FLOORS_MAX);
 }

@@ -9,11 +9,11 @@ import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state'
 import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
 import type { ChainRecord } from '../storage/chain-record.js';
+import { believed, highestOf, highestReachedBy } from './agreement.js';
 import type { MemberMark } from './claims.js';
 import { type HoldContext, isUntried, ownEvidence } from './context.js';
-import { believedWithdrawn, hasFloor, sureMark } from './floors.js';
+import { believedCorrected, hasFloor, sureMark } from './floors.js';
 import { askGate } from './gate.js';
-import { highestOf, highestReachedBy } from './highest-of.js';
 import { type Note, vouches } from './notes.js';
 import { endsSecondSigner, storeResume } from './resuming.js';
 
@@ -27,11 +27,6 @@ export function follow(context: HoldContext, chainId: string, notes: readonly No
   for (const { coveredClaim } of notes) keepCoveredClaim(context, chainId, coveredClaim);
   followSecondSigner(context, chainId, notes);
   if (isUntried(context, chainId)) followMarks(context, chainId, notes);
-}
-
-/** The one with the highest number that an honest member has reached. */
-export function believed<T extends { readonly number: number }>(all: readonly T[], margin: number): T | undefined {
-  return all.toSorted((a, b) => b.number - a.number)[margin];
 }
 
 /** One machine's old file must not stop a cluster that signs. So only `pause` spreads to a chain in use. */
@@ -61,7 +56,7 @@ function followResume(context: HoldContext, chainId: string, notes: readonly Not
   if (word === undefined) return;
   const { number, agreed, needed } = word;
   // A corrected floor can be given again. A peer may have missed that, so only a later resume corrects one here.
-  const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], margin);
+  const theirs = believedCorrected(number > own.number ? agreed.map((each) => each.correctedFloors) : [], margin);
   const floors = agreed
     // A member whose number is ahead of all others follows none of their corrections.
     .filter((each) => each.number <= number || !theirs.some((height) => height === each.resumed?.height))
@@ -71,9 +66,11 @@ function followResume(context: HoldContext, chainId: string, notes: readonly Not
   if (pause !== undefined && isOvertaken(context, chainId, notes, number)) return;
   const { own: mine, canBeAt } = ownEvidence(context, chainId);
   // An earlier correction may have put the right step in the place of a floor at the same height.
-  const withdrawn = theirs.filter((height) => !own.withdrawn.includes(height) || height === mine?.mark?.height);
+  const correctedFloors = theirs.filter(
+    (height) => !own.correctedFloors.includes(height) || height === mine?.mark?.height,
+  );
   const verdict = askGate(
-    { chainId, by: 'peer', floor, withdrawn },
+    { chainId, by: 'peer', floor, correctedFloors },
     {
       peers: floors.map((mark) => ({ mark })),
       margin,
@@ -120,16 +117,16 @@ function timeOfClaim({ agreed, needed }: Word, floor: MarkRecord | undefined): n
 
 /** Any peer with a higher number would second its number, which would then be taken without the correction. */
 export function isLoneCorrection(
-  { isOffer, isRenumbered, withdrawn }: Note,
+  { isOffer, isRenumbered, correctedFloors }: Note,
   notes: readonly Note[],
   margin: number,
 ): boolean {
-  const height = isOffer && isRenumbered ? withdrawn.at(-1) : undefined;
-  return height !== undefined && notes.filter((each) => each.withdrawn.includes(height)).length <= margin;
+  const height = isOffer && isRenumbered ? correctedFloors.at(-1) : undefined;
+  return height !== undefined && notes.filter((each) => each.correctedFloors.includes(height)).length <= margin;
 }
 
-export function lacksClaim(member: MemberMark & Pick<Note, 'withdrawn'>, floor: MarkRecord | undefined): boolean {
-  return floor !== undefined && !hasFloor(member, floor) && !member.withdrawn.includes(floor.height);
+export function lacksClaim(member: MemberMark & Pick<Note, 'correctedFloors'>, floor: MarkRecord | undefined): boolean {
+  return floor !== undefined && !hasFloor(member, floor) && !member.correctedFloors.includes(floor.height);
 }
 
 /** It changes nothing now, but no later correction of the floor above it may go lower. */
@@ -142,32 +139,32 @@ function keepCoveredClaim({ keeper }: HoldContext, chainId: string, floor: MarkR
 
 /** Whether something has happened since that resume which the peers that vouch for it may not know. */
 function isOvertaken(context: HoldContext, chainId: string, notes: readonly Note[], number: number): boolean {
-  const { sight, keeper, state, options, margin } = context;
+  const { readings, keeper, state, options, margin } = context;
   // They sign without this cosigner anyway.
   if (notes.filter((note) => vouches(note) && !note.isOffer).length >= options.threshold) return false;
   if (notes.filter((note) => note.hold !== undefined && note.number > number).length > margin) return true;
-  const seen = sight.sightings.highest(chainId);
+  const seen = readings.shownVotes.highest(chainId);
   const theirs = notes.flatMap((note) => [(note.unsharedAbove ?? note).mark, note.resumed, note.fileFloor]);
   const ours = highestOf([keeper.mark(chainId).mark, ...theirs]);
   return isAbove(seen, ours) && isAbove(seen, state.highestResult(chainId)?.message);
 }
 
 /** An old floor says nothing of the blocks since. */
-function isQuietAt({ sight }: HoldContext, floor: MarkRecord | undefined): boolean {
-  const now = floor && sight.witnesses.of(floor.chainId);
+function isQuietAt({ readings }: HoldContext, floor: MarkRecord | undefined): boolean {
+  const now = floor && readings.heightReadings.of(floor.chainId);
   if (floor === undefined || now === undefined) return false;
-  const signed = sight.sightings.highest(floor.chainId)?.height ?? 0n;
+  const signed = readings.shownVotes.highest(floor.chainId)?.height ?? 0n;
   return (
     signed + QUIET_BLOCKS <= floor.height && floor.height <= now.highest && now.highest <= floor.height + QUIET_BLOCKS
   );
 }
 
-function followSecondSigner({ keeper, sight, margin }: HoldContext, chainId: string, notes: readonly Note[]): void {
+function followSecondSigner({ keeper, readings, margin }: HoldContext, chainId: string, notes: readonly Note[]): void {
   const { resumed } = keeper.record(chainId);
   const proofs = notes
-    .flatMap(({ foreign }) => foreign ?? [])
-    .filter(({ message }) => isAbove(message, resumed) || sight.secondSigner.isAfterClaim(message))
-    .filter(({ message }) => !sight.secondSigner.mayBeOurs(message))
+    .flatMap(({ provenVote }) => provenVote ?? [])
+    .filter(({ message }) => isAbove(message, resumed) || readings.secondSigner.isAfterClaim(message))
+    .filter(({ message }) => !readings.secondSigner.mayBeOurs(message))
     .filter((proof) => keeper.keyOf(proof) !== undefined && !keeper.holdsKeyOf(proof))
     .sort((a, b) => compareHrs(a.message, b.message));
   // The lowest, because a Byzantine peer could name one that no floor can pass.

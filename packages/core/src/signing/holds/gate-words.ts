@@ -63,6 +63,6 @@ export function holdText(chainId: string, hold: Hold | 'wrong-key'): string {
   }
 }
 
-export function secondSignerText(chainId: string, foreign: Hrs): string {
-  return `a second signer has this validator's key: the chain shows a signature at ${formatHrs(foreign)} that this cluster did not make. Signing is paused. Find that signer and stop it for good, then run quorumsign resume ${shellWord(chainId)}`;
+export function secondSignerText(chainId: string, provenVote: Hrs): string {
+  return `a second signer has this validator's key: the chain shows a signature at ${formatHrs(provenVote)} that this cluster did not make. Signing is paused. Find that signer and stop it for good, then run quorumsign resume ${shellWord(chainId)}`;
 }

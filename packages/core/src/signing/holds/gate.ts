@@ -9,9 +9,9 @@
 import { compareHrs, isFloor, type MarkRecord } from '@quorumsign/sign-state';
 import { BELIEVED_AHEAD_MAX } from '../fence/fence-rule.js';
 import type { ChainRecord } from '../storage/chain-record.js';
+import { highestOf } from './agreement.js';
 import type { Claim, Evidence, GateRefusal, GateVerdict, GateWarning, Grant, MemberMark } from './claims.js';
 import { typedFloors, withoutFloors } from './floors.js';
-import { highestOf } from './highest-of.js';
 
 export function askGate(claim: Claim, evidence: Evidence): GateVerdict {
   const known = knownMark(claim, evidence);
@@ -24,18 +24,24 @@ export function askGate(claim: Claim, evidence: Evidence): GateVerdict {
     tooLow(claim, evidence) ??
     tooHigh(floor, claim, evidence);
   if (refusal !== undefined) return { kind: 'refused', refusal };
-  const withdrawn = claim.replaces === undefined ? (claim.withdrawn ?? []) : [claim.replaces];
-  return { kind: 'granted', floor, claimed: claim.floor, withdrawn, warnings: warningsOf(known, claim, evidence) };
+  const correctedFloors = claim.replaces === undefined ? (claim.correctedFloors ?? []) : [claim.replaces];
+  return {
+    kind: 'granted',
+    floor,
+    claimed: claim.floor,
+    correctedFloors,
+    warnings: warningsOf(known, claim, evidence),
+  };
 }
 
 /** The record of a chain whose hold, and every earlier one, a grant has ended. */
 export function released(record: ChainRecord, { floor }: Grant, number: number): ChainRecord {
-  const { foreign } = record;
-  const isCovered = foreign !== undefined && floor !== undefined && compareHrs(floor, foreign.message) >= 0;
+  const { provenVote } = record;
+  const isCovered = provenVote !== undefined && floor !== undefined && compareHrs(floor, provenVote.message) >= 0;
   return {
     ...record,
     ...(number >= record.number ? { hold: undefined, number } : {}),
-    ...(isCovered ? { foreign: undefined, isEveryKey: false } : {}),
+    ...(isCovered ? { provenVote: undefined, isEveryKey: false } : {}),
   };
 }
 
@@ -59,10 +65,10 @@ function ofAnother({ chainId, floor, proof }: Claim, { isOfKey }: Evidence): Gat
     : undefined;
 }
 
-function outdated({ by, floor, proof }: Claim, { reset, withdrawn, chain }: Evidence): GateRefusal | undefined {
+function outdated({ by, floor, proof }: Claim, { reset, correctedFloors, chain }: Evidence): GateRefusal | undefined {
   if (floor === undefined) return undefined;
   const { height } = floor;
-  if (by === 'file' && withdrawn?.includes(height)) return { code: 'WITHDRAWN', height };
+  if (by === 'file' && correctedFloors?.includes(height)) return { code: 'WITHDRAWN', height };
   if (reset === undefined) return undefined;
   // A floor that the new chain has passed costs nothing, wherever it came from.
   const isOldFile = by === 'file' && height <= reset.height && height > (chain?.tip ?? 0n);
@@ -70,8 +76,8 @@ function outdated({ by, floor, proof }: Claim, { reset, withdrawn, chain }: Evid
   return isOldFile || isOldState ? { code: 'BEFORE_RESET', height } : undefined;
 }
 
-function badCorrection({ replaces }: Claim, { own, peers = [], withdrawn }: Evidence): GateRefusal | undefined {
-  if (replaces === undefined || withdrawn?.includes(replaces)) return undefined;
+function badCorrection({ replaces }: Claim, { own, peers = [], correctedFloors }: Evidence): GateRefusal | undefined {
+  if (replaces === undefined || correctedFloors?.includes(replaces)) return undefined;
   const members = own === undefined ? peers : [own, ...peers];
   if (members.flatMap(typedFloors).some(({ height }) => height === replaces)) return undefined;
   const isMarked = members.some(({ mark }) => mark?.height === replaces);
@@ -79,8 +85,8 @@ function badCorrection({ replaces }: Claim, { own, peers = [], withdrawn }: Evid
 }
 
 /** Raising it to that signature would not do: whoever made it may have signed more. */
-function tooLow({ floor, replaces }: Claim, { signed, isSigning, withdrawn }: Evidence): GateRefusal | undefined {
-  const allowsMore = !isSigning || (replaces !== undefined && !withdrawn?.includes(replaces));
+function tooLow({ floor, replaces }: Claim, { signed, isSigning, correctedFloors }: Evidence): GateRefusal | undefined {
+  const allowsMore = !isSigning || (replaces !== undefined && !correctedFloors?.includes(replaces));
   if (!allowsMore || signed === undefined || (floor !== undefined && compareHrs(signed, floor) <= 0)) return undefined;
   return { code: 'SIGNED_ABOVE', height: floor?.height ?? 0n, signed };
 }

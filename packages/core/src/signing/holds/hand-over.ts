@@ -2,10 +2,10 @@
 
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { isAbove } from '../is-above.js';
-import { lifeOf } from '../resets/chain-lives.js';
-import { NO_RECORD, type Precommit, recordInLife } from '../storage/chain-record.js';
+import { resetNumberOf } from '../resets/chain-resets.js';
+import { NO_RECORD, type Precommit, recordUnder } from '../storage/chain-record.js';
 import type { RestoredStore } from '../storage/records.js';
-import { highestOf } from './highest-of.js';
+import { highestOf } from './agreement.js';
 
 export function handedOver(
   marks: readonly (MarkRecord | undefined)[],
@@ -18,6 +18,7 @@ export function handedOver(
 }
 
 export function storedHandOver(store: RestoredStore, chainId: string): MarkRecord | undefined {
-  const { foreign, suspect } = recordInLife(store.chainRecords?.get(chainId) ?? NO_RECORD, lifeOf(store, chainId));
-  return handedOver([store.marks.find((each) => each.chainId === chainId)], [foreign, suspect]);
+  const stored = store.chainRecords?.get(chainId) ?? NO_RECORD;
+  const { provenVote, suspectedVote } = recordUnder(stored, resetNumberOf(store, chainId));
+  return handedOver([store.marks.find((each) => each.chainId === chainId)], [provenVote, suspectedVote]);
 }

@@ -1,9 +1,10 @@
 /** Finds the number that a resume has to name, and gives a pause one that no earlier resume can end. */
 
 import { CLOCK_SLACK_MS } from '../readings/signer-clocks.js';
+import { believed } from './agreement.js';
 import type { HoldContext } from './context.js';
 import { typedFloors } from './floors.js';
-import { believed, isLoneCorrection } from './following.js';
+import { isLoneCorrection } from './following.js';
 import { type Note, type Notes, offerMs } from './notes.js';
 import { needsNumber, type Resume } from './resuming.js';
 
@@ -65,9 +66,9 @@ export class HoldNumbers {
    */
   counts(chainId: string, note: Note, resume: Resume): boolean {
     const { keeper, margin } = this.#context;
-    const uncorrected = typedFloors(note).filter(({ height }) => resume.grant.withdrawn.includes(height));
+    const uncorrected = typedFloors(note).filter(({ height }) => resume.grant.correctedFloors.includes(height));
     // A high number may come from a fast clock, and then says nothing about this correction.
-    if (note.number >= resume.number) return uncorrected.every(({ height }) => note.withdrawn.includes(height));
+    if (note.number >= resume.number) return uncorrected.every(({ height }) => note.correctedFloors.includes(height));
     const hold = resume.number - Number(needsNumber(resume));
     const isOnlyHere = margin > 0 && note.number < hold && hold <= keeper.record(chainId).number;
     return isOnlyHere && !note.isOffer && uncorrected.length === 0 && resume.keys === undefined;

@@ -3,9 +3,9 @@
  * the configuration (`loads.ts`), the operator (`commands.ts`) and the peers (`following.ts`).
  */
 
-import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
+import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import type { PauseNote } from '../../gen/cosigner/cosigner.js';
-import { Sight } from '../readings/sight.js';
+import { Readings } from '../readings/readings.js';
 import { safetyMargin } from '../safety-margin.js';
 import type { RestoredCore } from '../storage/records.js';
 import { Commands } from './commands.js';
@@ -16,7 +16,7 @@ import { Notes } from './notes.js';
 import { notServed, type Order, type OrderOutcome, refused } from './orders.js';
 import { RecordKeeper } from './record-keeper.js';
 
-export interface HoldsDeps extends Omit<HoldContext, 'sight' | 'keeper' | 'margin'> {
+export interface HoldsDeps extends Omit<HoldContext, 'readings' | 'keeper' | 'margin'> {
   /** Whether the others have admitted this cosigner's store. */
   isAdmitted(): boolean;
   /** The peers have to hear of a chain. */
@@ -25,7 +25,7 @@ export interface HoldsDeps extends Omit<HoldContext, 'sight' | 'keeper' | 'margi
 
 export class Holds {
   readonly keeper: RecordKeeper;
-  readonly sight: Sight;
+  readonly readings: Readings;
   readonly loads: Loads;
   readonly notes: Notes;
   readonly commands: Commands;
@@ -34,21 +34,27 @@ export class Holds {
   readonly #unsynced = new Map<(outcome: OrderOutcome) => void, string>();
 
   constructor(given: HoldsDeps, restored: Pick<RestoredCore, 'chainRecords' | 'wasRecovered'>) {
-    const { options, chains, lives, signer, state, changed } = given;
+    const { options, chains, resets, signer, state, changed } = given;
     const height = (chainId: string): bigint =>
       [
         signer.marks.latest(chainId)?.height,
         state.highestResult(chainId)?.message.height,
-        this.sight.witnesses.of(chainId)?.highest,
+        this.readings.heightReadings.of(chainId)?.highest,
       ].reduce<bigint>((max, each = 0n) => (each > max ? each : max), 0n);
     const keeper = new RecordKeeper(
-      { ...given, chain: (chainId) => chains.get(chainId), life: (chainId) => lives.own(chainId), height, changed },
+      {
+        ...given,
+        chain: (chainId) => chains.get(chainId),
+        resetNumber: (chainId) => resets.own(chainId),
+        height,
+        changed,
+      },
       restored.chainRecords,
     );
     this.keeper = keeper;
     const margin = safetyMargin(options.threshold, options.members.length);
-    this.sight = new Sight({ ...given, keeper, margin, peers: (chainId) => this.notes.unreadBelow(chainId) });
-    this.#context = { ...given, keeper, sight: this.sight, margin };
+    this.readings = new Readings({ ...given, keeper, margin, peers: (chainId) => this.notes.unreadBelow(chainId) });
+    this.#context = { ...given, keeper, readings: this.readings, margin };
     this.notes = new Notes(this.#context, (chainId) => this.commands.asking(chainId));
     this.commands = new Commands(this.#context, this.notes);
     this.loads = new Loads(this.#context, restored.wasRecovered === true);
@@ -56,10 +62,10 @@ export class Holds {
 
   /** @returns why a message gets no share; undefined: the chain's record and its endpoints allow it */
   refusal(message: ParsedSignBytes, key: Uint8Array): string | undefined {
-    return this.keeper.refusal(message, key) ?? this.sight.resetCheck.refusal(message);
+    return this.keeper.refusal(message, key) ?? this.readings.resetCheck.refusal(message);
   }
 
-  /** @throws PeerInputError */
+  /** @throws Problem `peer-input` */
   heard(peer: string, notes: readonly PauseNote[]): void {
     this.notes.heard(peer, notes, (chainId) => this.follow(chainId));
   }
@@ -80,21 +86,6 @@ export class Holds {
       this.#unsynced.set(settle, order.chainId);
       this.#context.batches.waiting.callbacks.push(() => settle(outcome));
     });
-  }
-
-  /**
-   * A resume for a caller that takes a refusal only at once.
-   *
-   * @param stored - called if t members store it
-   */
-  resume(floor: MarkRecord, stored: () => void): string | undefined {
-    const { chainId } = floor;
-    if (this.keeper.of(chainId) === undefined) return `${chainId} is not paused, and does not stand by`;
-    const order = { kind: 'resume', chainId, hold: undefined, claim: { floor } } as const;
-    const judged = this.commands.judge(order, []);
-    if ('code' in judged) return judged.text;
-    this.order(order, ({ kind }) => kind === 'done' && stored());
-    return undefined;
   }
 
   /** The next epoch begins, and no sync of this core is reported any more. */

@@ -6,13 +6,13 @@ import { CHAIN_RECORDS_MAX } from '../capacity.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { type ChainRecord, storedRecord } from '../storage/chain-record.js';
 import type { CoreChain } from '../types.js';
+import { highestOf } from './agreement.js';
 import type { GateRefusal, GateVerdict } from './claims.js';
 import { type HoldContext, isUntried, ownEvidence } from './context.js';
 import { judgeEntry } from './entries.js';
 import { hasFloor, sureMark } from './floors.js';
 import { askGate, released } from './gate.js';
 import { refusalText } from './gate-words.js';
-import { highestOf } from './highest-of.js';
 
 /** Such a floor is only left over in the file, so the chain is signed without it. */
 const LEFT_OVER: readonly GateRefusal['code'][] = ['BEFORE_RESET', 'WITHDRAWN'];
@@ -28,10 +28,10 @@ export class Loads {
 
   /** The entries with which the core begins. Their floors follow. */
   start(): void {
-    const { keeper, chains, sight } = this.#context;
+    const { keeper, chains, readings } = this.#context;
     const isUpgrade = [...keeper.all.values()].every(({ entry }) => entry === 'unknown');
     for (const chain of chains.values()) this.entry(chain, undefined, isUpgrade);
-    for (const chainId of chains.keys()) sight.review(chainId);
+    for (const chainId of chains.keys()) readings.review(chainId);
   }
 
   entry(chain: CoreChain, floor: MarkRecord | undefined, isUpgrade = false): void {
@@ -48,7 +48,7 @@ export class Loads {
         isGenerated: chain.transcript !== undefined,
       },
       {
-        life: before.life,
+        resetNumber: before.resetNumber,
         hasSigned: (keeper.mark(chainId).mark ?? state.highestResult(chainId)) !== undefined,
         isUpgrade,
         wasRecovered: this.#wasRecovered,

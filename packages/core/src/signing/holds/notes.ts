@@ -7,7 +7,7 @@
 import { equalBytes, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { PauseNote, SignedPrecommit } from '../../gen/cosigner/cosigner.js';
 import { isMarkError, readFromPeer } from '../errors.js';
-import { SUSPECTS_MAX } from '../readings/second-signer.js';
+import { SUSPECTED_VOTES_MAX } from '../readings/second-signer.js';
 import { type ChainRecord, type Precommit, readRecord, sentPrecommit, sentRecord } from '../storage/chain-record.js';
 import { markFromPeer, reportedMark } from '../wire/reported-mark.js';
 import { type HoldContext, isUntried } from './context.js';
@@ -103,28 +103,30 @@ export class Notes {
 
   /** The note of such a chain is repeated. A peer that knows better answers. */
   isUnsettled(chainId: string): boolean {
-    const { keeper, sight } = this.#context;
-    return (keeper.of(chainId) ?? this.#asking(chainId) ?? sight.secondSigner.suspects(chainId)[0]) !== undefined;
+    const { keeper, readings } = this.#context;
+    return (
+      (keeper.of(chainId) ?? this.#asking(chainId) ?? readings.secondSigner.suspectedVotes(chainId)[0]) !== undefined
+    );
   }
 
   /** Whether a peer may have missed a command while it was away, or what the endpoints show. */
   hasHistory(chainId: string): boolean {
-    const { keeper, sight } = this.#context;
-    const { number, hold, foreign, resumed, isUntried } = keeper.record(chainId);
+    const { keeper, readings } = this.#context;
+    const { number, hold, provenVote, resumed, isUntried } = keeper.record(chainId);
     return (
-      sight.witnesses.coverage(chainId).unreadBelow.length > 0 ||
+      readings.heightReadings.coverage(chainId).unreadBelow.length > 0 ||
       number > 0 ||
       isUntried ||
-      (hold ?? foreign ?? resumed ?? sight.secondSigner.suspects(chainId)[0]) !== undefined
+      (hold ?? provenVote ?? resumed ?? readings.secondSigner.suspectedVotes(chainId)[0]) !== undefined
     );
   }
 
   /**
    * @param follow - acts on what is known of a chain now
-   * @throws PeerInputError `FRAME_MALFORMED`, `MARK_REFUSED`
+   * @throws Problem `FRAME_MALFORMED`, `MARK_REFUSED`
    */
   heard(peer: string, notes: readonly PauseNote[], follow: (chainId: string) => void): void {
-    const { chains, keeper, sight, deps } = this.#context;
+    const { chains, keeper, readings, deps } = this.#context;
     for (const [chainId, sent] of new Map(notes.map((each) => [each.pause?.chainId ?? '', each]))) {
       const note = keeper.all.has(chainId) ? this.#read(peer, sent) : undefined;
       if (note === undefined) continue;
@@ -143,7 +145,7 @@ export class Notes {
       this.#heard.set(peer, ofPeer);
       this.#see(peer, chainId);
       if (chains.has(chainId)) follow(chainId);
-      if (wanted !== undefined) sight.lookBack(chainId, wanted);
+      if (wanted !== undefined) readings.lookBack(chainId, wanted);
       if (question > 0 || (note.holdsBack && keeper.of(chainId) === undefined)) this.#send(peer, chainId, 0);
     }
   }
@@ -156,12 +158,12 @@ export class Notes {
   #see(peer: string, chainId: string): void {
     for (const each of this.#heard.get(peer)?.get(chainId)?.reported ?? []) {
       const precommit = this.#verified(chainId, each);
-      if (precommit !== undefined) this.#context.sight.seen(precommit, each.isDisowned ? peer : undefined);
+      if (precommit !== undefined) this.#context.readings.seen(precommit, each.isDisowned ? peer : undefined);
     }
   }
 
   #send(peer: string, chainId: string, question: number): void {
-    const { keeper, sight, chains, signer, batches, outbox, connections, deps } = this.#context;
+    const { keeper, readings, chains, signer, batches, outbox, connections, deps } = this.#context;
     const [asking, heard] = [this.#asking(chainId), this.#heard.get(peer)?.get(chainId)];
     // A peer that hangs could read an offer long after the command has failed.
     const offer = heard !== undefined && hasAnswered(heard.note, asking) ? asking?.offer : undefined;
@@ -170,15 +172,15 @@ export class Notes {
     // Peers take this floor as the word to sign above it, so a held or removed chain names none.
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
     const resume = asking?.decided?.resume;
-    const sighting = sight.sightings.precommit(chainId);
+    const shownVote = readings.shownVotes.precommit(chainId);
     const claimedMs = offer ? resume?.claimedMs : record.claimedMs;
     const note: PauseNote = {
       pause: sentRecord(chainId, { ...record, resumed, covers }),
-      suspects: sight.secondSigner.suspects(chainId).map(sentPrecommit),
-      sighting: sighting && sentPrecommit(sighting),
+      suspects: readings.secondSigner.suspectedVotes(chainId).map(sentPrecommit),
+      sighting: shownVote && sentPrecommit(shownVote),
       lookBack: {
-        unreadBelow: [...sight.witnesses.coverage(chainId).unreadBelow],
-        wanted: sight.leftBehind.wanted(chainId),
+        unreadBelow: [...readings.heightReadings.coverage(chainId).unreadBelow],
+        wanted: readings.leftBehind.wanted(chainId),
       },
       claimAgeMs: claimedMs === undefined ? undefined : BigInt(Math.max(0, Math.floor(deps.wallMs() - claimedMs))),
       holdsBack: keeper.of(chainId) !== undefined,
@@ -200,7 +202,7 @@ export class Notes {
     });
   }
 
-  /** @returns undefined if it is of another life of the chain */
+  /** @returns undefined if it is of another reset number of the chain */
   #read(
     peer: string,
     {
@@ -215,13 +217,13 @@ export class Notes {
       claimAgeMs,
     }: PauseNote,
   ): Note | undefined {
-    if (pause === undefined || pause.life !== this.#context.lives.own(pause.chainId)) return undefined;
+    if (pause === undefined || pause.life !== this.#context.resets.own(pause.chainId)) return undefined;
     const record = readFromPeer('FRAME_MALFORMED', isMarkError, () =>
       readRecord({ ...pause, foreign: undefined, suspect: undefined }),
     );
     return {
       ...record,
-      foreign: pause.foreign && this.#verified(pause.chainId, pause.foreign),
+      provenVote: pause.foreign && this.#verified(pause.chainId, pause.foreign),
       mark: mark?.chainId === pause.chainId ? markFromPeer(mark) : undefined,
       // Without its sign bytes it can be corrected, so one peer's word is enough for it.
       coveredClaim:
@@ -237,9 +239,9 @@ export class Notes {
   }
 
   #verified(chainId: string, { signBytes, signature }: SignedPrecommit): Precommit | undefined {
-    const { sight, keeper } = this.#context;
+    const { readings, keeper } = this.#context;
     // The notes of a held chain come every second, mostly with the same precommits.
-    const known = [sight.sightings.precommit(chainId), ...sight.secondSigner.suspects(chainId)].find(
+    const known = [readings.shownVotes.precommit(chainId), ...readings.secondSigner.suspectedVotes(chainId)].find(
       (each) => each && equalBytes(each.signature, signature) && equalBytes(each.message.bytes, signBytes),
     );
     if (known !== undefined) return keeper.keyOf(known) && known;
@@ -252,13 +254,13 @@ export class Notes {
 }
 
 /** Bounded copies, so that no frame stays in memory. */
-function reportedIn({ suspects, sighting }: PauseNote): Reported[] {
-  return [...suspects.slice(0, SUSPECTS_MAX), ...(sighting ? [sighting] : [])]
+function reportedIn({ suspects: suspectedVotes, sighting: shownVote }: PauseNote): Reported[] {
+  return [...suspectedVotes.slice(0, SUSPECTED_VOTES_MAX), ...(shownVote ? [shownVote] : [])]
     .filter(({ signBytes, signature }) => signBytes.length + signature.length <= PRECOMMIT_BYTES_MAX)
     .map((each) => ({
       signBytes: Uint8Array.from(each.signBytes),
       signature: Uint8Array.from(each.signature),
-      isDisowned: each !== sighting,
+      isDisowned: each !== shownVote,
     }));
 }
 

@@ -21,12 +21,12 @@ import {
   afterMark,
   type ChainRecord,
   type ChainRecords,
+  correctionRecord,
   type Hold,
   NO_RECORD,
   type Precommit,
-  recordInLife,
+  recordUnder,
   storedRecord,
-  voidingRecord,
 } from '../storage/chain-record.js';
 import type { CoreChain, CoreDeps } from '../types.js';
 import type { Grant, MemberMark } from './claims.js';
@@ -38,7 +38,7 @@ export interface RecordKeeperDeps {
   readonly batches: Batches;
   readonly signer: Pick<Signer, 'marks' | 'precommits' | 'raise' | 'lower'>;
   chain(chainId: string): CoreChain | undefined;
-  life(chainId: string): number;
+  resetNumber(chainId: string): number;
   /** The highest height that is known of the chain. */
   height(chainId: string): bigint;
   /** The peers have to hear of a chain. */
@@ -65,7 +65,7 @@ export class RecordKeeper {
   }
 
   record(chainId: string): ChainRecord {
-    return recordInLife(this.#records.get(chainId) ?? NO_RECORD, this.#deps.life(chainId));
+    return recordUnder(this.#records.get(chainId) ?? NO_RECORD, this.#deps.resetNumber(chainId));
   }
 
   mark(chainId: string): MemberMark {
@@ -82,11 +82,11 @@ export class RecordKeeper {
     if (hold !== undefined)
       return { cause: hold === 'new' ? 'standby' : hold, height: undefined, text: holdText(chainId, hold) };
     const chain = this.#deps.chain(chainId);
-    if (record.foreign === undefined || chain === undefined) return undefined;
-    const seen = this.keyOf(record.foreign);
+    if (record.provenVote === undefined || chain === undefined) return undefined;
+    const seen = this.keyOf(record.provenVote);
     const used = key ?? keyAt(chain, this.#deps.height(chainId) + 1n);
     if (!record.isEveryKey && (seen === undefined || !equalBytes(seen, used))) return undefined;
-    const { message } = record.foreign;
+    const { message } = record.provenVote;
     return { cause: 'second-signer', height: message.height, text: secondSignerText(chainId, message) };
   }
 
@@ -110,7 +110,7 @@ export class RecordKeeper {
   /** Whether the key that made a precommit signs nothing here. */
   holdsKeyOf(precommit: Precommit): boolean {
     const { chainId } = precommit.message;
-    return this.of(chainId, this.record(chainId).foreign && this.keyOf(precommit)) !== undefined;
+    return this.of(chainId, this.record(chainId).provenVote && this.keyOf(precommit)) !== undefined;
   }
 
   /**
@@ -132,21 +132,21 @@ export class RecordKeeper {
   secondSigner(proof: Precommit): void {
     const { chainId, height } = proof.message;
     const record = this.record(chainId);
-    const other = record.foreign && this.keyOf(record.foreign) && record.foreign;
-    const foreign = other !== undefined && compareHrs(other.message, proof.message) > 0 ? other : proof;
-    this.write(chainId, { ...record, foreign, isEveryKey: other !== undefined });
+    const other = record.provenVote && this.keyOf(record.provenVote) && record.provenVote;
+    const provenVote = other !== undefined && compareHrs(other.message, proof.message) > 0 ? other : proof;
+    this.write(chainId, { ...record, provenVote, isEveryKey: other !== undefined });
     const text = secondSignerText(chainId, proof.message);
     this.#deps.deps.emit({ kind: 'event', event: { kind: 'paused', chainId, height, text } });
   }
 
   /** Sets the floor of a grant, and stores the record that goes with it. */
-  setFloor(chainId: string, { floor, claimed, withdrawn }: Grant, record: ChainRecord, atMs?: number): void {
+  setFloor(chainId: string, { floor, claimed, correctedFloors }: Grant, record: ChainRecord, atMs?: number): void {
     const { signer, batches, deps } = this.#deps;
     const before = this.mark(chainId);
-    const corrected = withoutFloors(before, (height) => floor !== undefined && withdrawn.includes(height));
+    const corrected = withoutFloors(before, (height) => floor !== undefined && correctedFloors.includes(height));
     const { mark, covers } = withFloor(withFloor(corrected, floor), isAbove(floor, claimed) ? claimed : undefined);
     if (mark !== undefined && isAbove(before.mark, mark)) {
-      batches.write([voidingRecord(chainId, record)]);
+      batches.write([correctionRecord(chainId, record)]);
       signer.lower(mark);
     } else if (mark !== undefined && isAbove(mark, before.mark)) {
       signer.raise(mark);

@@ -10,14 +10,14 @@
 import { shellWord } from '@quorumsign/base';
 import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
 import { isAbove } from '../is-above.js';
-import type { OwnLives } from '../resets/own-lives.js';
-import { signedMs } from './sightings.js';
+import type { OwnResets } from '../resets/chain-resets.js';
+import { signedMs } from './shown-votes.js';
 
 /** A node that catches up can be so far ahead of what its own endpoint has shown. */
 const GOES_ON_HEIGHTS = 100n;
 
 export interface ResetCheckDeps {
-  readonly lives: OwnLives;
+  readonly resets: OwnResets;
   mark(chainId: string): MarkRecord | undefined;
   /** Whether the cluster is known to have voted since the reset. */
   hasVoted(chainId: string): boolean;
@@ -47,19 +47,19 @@ export class ResetCheck {
   }
 
   isOpen(chainId: string): boolean {
-    return this.#deps.lives.own(chainId) > 0 && !this.#deps.hasVoted(chainId);
+    return this.#deps.resets.own(chainId) > 0 && !this.#deps.hasVoted(chainId);
   }
 
   /** @returns why the message gets no share; undefined: nothing refutes the reset */
   refusal({ chainId, height }: ParsedSignBytes): string | undefined {
-    const { lives, mark, tip } = this.#deps;
+    const { resets, mark, tip } = this.#deps;
     const vote = this.#oldVotes.get(chainId);
     const old = vote && this.#oldMark(chainId);
     if (vote === undefined || old === undefined || height > old.height) return undefined;
     if (!this.isOpen(chainId) || !isAbove(vote, mark(chainId))) return undefined;
     const goesOn = height > vote.height && height <= vote.height + GOES_ON_HEIGHTS;
     if (!goesOn && (tip(chainId) ?? 0n) <= old.height) return undefined;
-    const back = `quorumsign state reset ${shellWord(chainId)} --reset-number ${lives.own(chainId) - 1}`;
+    const back = `quorumsign state reset ${shellWord(chainId)} --reset-number ${resets.own(chainId) - 1}`;
     return (
       `${chainId} was reset, but has not begun again: an RPC endpoint has the key's vote at height ${vote.height} from before the reset. ` +
       `Nothing up to height ${old.height} is signed. Take the reset back: ${back}. ` +
@@ -69,7 +69,7 @@ export class ResetCheck {
 
   /** A reset that was repeated with the next number has no mark in between. */
   #oldMark(chainId: string): MarkRecord | undefined {
-    const { life = 0, others = [] } = this.#deps.lives.all?.get(chainId) ?? {};
-    return [...others].filter(([of]) => of < life).sort(([a], [b]) => b - a)[0]?.[1];
+    const { resetNumber = 0, others = [] } = this.#deps.resets.all?.get(chainId) ?? {};
+    return [...others].filter(([of]) => of < resetNumber).sort(([a], [b]) => b - a)[0]?.[1];
   }
 }

@@ -16,7 +16,7 @@ import type { CoreDeps, CoreOptions } from '../types.js';
 import { SignerClocks } from './signer-clocks.js';
 
 /** For each chain; the highest are kept. A running signer makes a new one with every block. */
-export const SUSPECTS_MAX = 4;
+export const SUSPECTED_VOTES_MAX = 4;
 /** A peer answers at once. This leaves room for one that has to connect again. */
 const SUSPECT_MS = 10_000;
 
@@ -39,14 +39,14 @@ export interface SecondSignerDeps {
   changed(chainId: string): void;
 }
 
-interface Suspect extends Precommit {
+interface SuspectedVote extends Precommit {
   readonly disownedBy: Set<string>;
   readonly untilMs: number;
 }
 
 export class SecondSigner {
   readonly #deps: SecondSignerDeps;
-  readonly #suspects = new Map<string, Suspect[]>();
+  readonly #suspectedVotes = new Map<string, SuspectedVote[]>();
   readonly #clocks: SignerClocks;
 
   constructor(deps: SecondSignerDeps) {
@@ -55,7 +55,7 @@ export class SecondSigner {
   }
 
   /** The precommits that this cosigner disowns. */
-  suspects(chainId: string): readonly Precommit[] {
+  suspectedVotes(chainId: string): readonly Precommit[] {
     return this.#current(chainId);
   }
 
@@ -88,12 +88,15 @@ export class SecondSigner {
   }
 
   /** The state that a stopped home hands out has to cover it. It is worth no write of its own. */
-  #keep(suspect: Precommit): void {
+  #keep(suspectedVote: Precommit): void {
     const { keeper } = this.#deps;
-    const { chainId } = suspect.message;
+    const { chainId } = suspectedVote.message;
     const record = keeper.record(chainId);
-    if (isAbove(suspect.message, record.suspect?.message) && isAbove(suspect.message, keeper.mark(chainId).mark))
-      keeper.derive(chainId, { ...record, suspect });
+    if (
+      isAbove(suspectedVote.message, record.suspectedVote?.message) &&
+      isAbove(suspectedVote.message, keeper.mark(chainId).mark)
+    )
+      keeper.derive(chainId, { ...record, suspectedVote });
   }
 
   #isAccountedFor(message: ParsedSignBytes): boolean {
@@ -109,25 +112,28 @@ export class SecondSigner {
   #disown(precommit: Precommit, peer: string | undefined): void {
     const { options, deps, keeper } = this.#deps;
     const { chainId, bytes } = precommit.message;
-    const suspects = this.#current(chainId);
-    const known = suspects.find(({ message }) => equalBytes(message.bytes, bytes));
+    const suspectedVotes = this.#current(chainId);
+    const known = suspectedVotes.find(({ message }) => equalBytes(message.bytes, bytes));
     const untilMs = deps.monotonicMs() + SUSPECT_MS;
-    const suspect = known ?? { ...precommit, disownedBy: new Set([options.name]), untilMs };
-    if (peer !== undefined) suspect.disownedBy.add(peer);
-    if (suspect.disownedBy.size >= options.threshold) keeper.secondSigner(precommit);
+    const suspectedVote = known ?? { ...precommit, disownedBy: new Set([options.name]), untilMs };
+    if (peer !== undefined) suspectedVote.disownedBy.add(peer);
+    if (suspectedVote.disownedBy.size >= options.threshold) keeper.secondSigner(precommit);
     if (known !== undefined) return;
-    const kept = [...suspects, suspect].sort((a, b) => compareHrs(b.message, a.message)).slice(0, SUSPECTS_MAX);
-    this.#suspects.set(chainId, kept);
+    const kept = [...suspectedVotes, suspectedVote]
+      .sort((a, b) => compareHrs(b.message, a.message))
+      .slice(0, SUSPECTED_VOTES_MAX);
+    this.#suspectedVotes.set(chainId, kept);
     const record = keeper.record(chainId);
     // After a restart, no endpoint may be there to show it again.
-    if (isAbove(precommit.message, record.suspect?.message)) keeper.write(chainId, { ...record, suspect: precommit });
-    else if (kept.includes(suspect)) this.#deps.changed(chainId);
+    if (isAbove(precommit.message, record.suspectedVote?.message))
+      keeper.write(chainId, { ...record, suspectedVote: precommit });
+    else if (kept.includes(suspectedVote)) this.#deps.changed(chainId);
   }
 
   /** One above the cluster's last vote does not expire, because the peers may come back much later. */
-  #current(chainId: string): Suspect[] {
+  #current(chainId: string): SuspectedVote[] {
     const { deps, state } = this.#deps;
-    return (this.#suspects.get(chainId) ?? []).filter(
+    return (this.#suspectedVotes.get(chainId) ?? []).filter(
       ({ untilMs, message }) =>
         (deps.monotonicMs() < untilMs || isAbove(message, state.highestResult(chainId)?.message)) &&
         !this.#isAccountedFor(message),

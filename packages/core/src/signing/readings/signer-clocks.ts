@@ -7,7 +7,7 @@
 
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import type { CoreDeps } from '../types.js';
-import { signedMs } from './sightings.js';
+import { signedMs } from './shown-votes.js';
 
 /** Clocks may differ this much. */
 export const CLOCK_SLACK_MS = 3000;

@@ -3,12 +3,12 @@
  * `replicated-state.ts` knows what they mean.
  */
 
-import { FORMATS } from '@quorumsign/base';
+import { FORMATS, isProblem } from '@quorumsign/base';
 import { type ParsedSignBytes, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { RestoredState } from 'raft-ts';
 import { EntryData, type EpochEnd, type Intent, ReplicatedSnapshot, type Result } from '../../gen/cosigner/cosigner.js';
-import { PeerInputError } from '../errors.js';
-import { type Lives, lifeOf } from '../resets/chain-lives.js';
+import { badInput } from '../errors.js';
+import { type ResetsByChain, resetNumberOf } from '../resets/chain-resets.js';
 import { decodeFromPeer, decodeVersioned, NUMBERS_MAX } from '../wire/peer-decoding.js';
 
 const SNAPSHOT_VERSION = FORMATS.logSnapshot.version;
@@ -19,9 +19,9 @@ const HASH_BYTES = 32;
 
 type SnapshotData = Pick<ReplicatedSnapshot, 'intents' | 'results' | 'end'>;
 
-/** @param life - of the chain, as it is sent */
-export function encodeIntent(message: ParsedSignBytes, life?: number): Uint8Array {
-  const intent: Intent = { signBytes: message.bytes, life };
+/** @param resetNumber - of the chain, as it is sent */
+export function encodeIntent(message: ParsedSignBytes, resetNumber?: number): Uint8Array {
+  const intent: Intent = { signBytes: message.bytes, life: resetNumber };
   return EntryData.encode({ kind: { $case: 'intent', intent } }).finish();
 }
 
@@ -42,7 +42,7 @@ export function decodeEntryData(data: Uint8Array): EntryData['kind'] {
   try {
     return decodeFromPeer(EntryData, data).kind;
   } catch (error) {
-    if (error instanceof PeerInputError) return undefined;
+    if (isProblem(error, 'peer-input')) return undefined;
     throw error;
   }
 }
@@ -64,7 +64,7 @@ export function encodeSnapshotData({ intents, results, end }: SnapshotData): Uin
  * Decodes the data of a Raft snapshot. Empty data is the start of a new log.
  *
  * @param numbersMax - see `decodeFromPeer`
- * @throws PeerInputError `NEWER_RELEASE`; `FRAME_MALFORMED`, `SNAPSHOT_REFUSED`: the leader that
+ * @throws Problem `NEWER_RELEASE`; `FRAME_MALFORMED`, `SNAPSHOT_REFUSED`: the leader that
  *   made the snapshot is at fault
  */
 export function decodeSnapshotData(data: Uint8Array, numbersMax: number = SNAPSHOT_NUMBERS_MAX): SnapshotData {
@@ -72,7 +72,7 @@ export function decodeSnapshotData(data: Uint8Array, numbersMax: number = SNAPSH
   const snapshot = decodeVersioned({ format: 'logSnapshot', field: 1 }, ReplicatedSnapshot, data, numbersMax);
   if (snapshot.version !== SNAPSHOT_VERSION) {
     const problem = `expected replicated snapshot version ${SNAPSHOT_VERSION}, found ${snapshot.version}`;
-    throw new PeerInputError({ code: 'SNAPSHOT_REFUSED', problem });
+    throw badInput('SNAPSHOT_REFUSED', problem);
   }
   return snapshot;
 }
@@ -80,14 +80,14 @@ export function decodeSnapshotData(data: Uint8Array, numbersMax: number = SNAPSH
 /**
  * What a stored log has, committed or not. All of it is only what a leader has claimed.
  *
- * @param lives - those of its store. Only what is of the current life of each chain counts
+ * @param resets - those of its store. Only what is of the current reset number of each chain counts
  */
 export function loggedIn(
   { snapshot, entries }: RestoredState,
-  lives?: Lives,
+  resets?: ResetsByChain,
 ): { intents: Intent[]; results: Result[] } {
-  const isCurrent = ({ signBytes, life = 0 }: Intent): boolean =>
-    life === lifeOf({ lives }, tryParseSignBytes(signBytes)?.chainId ?? '');
+  const isCurrent = ({ signBytes, life: resetNumber = 0 }: Intent): boolean =>
+    resetNumber === resetNumberOf({ resets }, tryParseSignBytes(signBytes)?.chainId ?? '');
   const first = decodeSnapshotData(snapshot?.data ?? new Uint8Array(), Number.POSITIVE_INFINITY);
   const kinds = entries.map(({ data }) => decodeEntryData(data));
   return {

@@ -15,7 +15,7 @@ import {
   type Snapshot,
   type SoftState,
 } from 'raft-ts';
-import { isRaftErrorByPeer, PeerInputError, readFromPeer } from '../errors.js';
+import { badInput, isRaftErrorByPeer, readFromPeer } from '../errors.js';
 import type { Batches } from '../storage/batches.js';
 import { readyRecords } from '../storage/records.js';
 import { QUIET_MS_MAX } from '../ticker.js';
@@ -242,12 +242,12 @@ export class ReplicatedLog implements SignStateReplicator {
     if (message.type === 'append') this.#limitLog(message.entries);
   }
 
-  /** @throws PeerInputError `LOG_TOO_LONG` */
+  /** @throws Problem `LOG_TOO_LONG` */
   #limitLog(appended: readonly Entry[]): void {
     this.#logBytes += sizeOf(appended);
     if (!this.#dropIfTooLong()) return;
     const problem = `expected a log of at most ${LOG_BYTES_MAX} bytes, found a longer one`;
-    throw new PeerInputError({ code: 'LOG_TOO_LONG', problem });
+    throw badInput('LOG_TOO_LONG', problem);
   }
 
   /** @returns whether the log was above its limit, and has begun anew */
@@ -297,7 +297,7 @@ export class ReplicatedLog implements SignStateReplicator {
       found?.term === this.term &&
       this.#raft.termAt(found.index) === this.term &&
       equalBytes(found.message.bytes, message.bytes);
-    return isThere ? found.index : this.propose(encodeIntent(message, this.#deps.state.lifeOf(message)));
+    return isThere ? found.index : this.propose(encodeIntent(message, this.#deps.state.resetNumberOf(message)));
   }
 
   hasAll(peer: string): boolean {

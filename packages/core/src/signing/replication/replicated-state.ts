@@ -10,15 +10,15 @@
  * then, it is only what a leader claims. Results of the last heights are kept, because a slower
  * sentry may ask for the prevote after the precommit.
  *
- * Intents and results of another life of their chain are left out. A share needs its intent, so no
- * share leaves for a leader in another life.
+ * Intents and results of another reset number of their chain are left out. A share needs its intent, so no
+ * share leaves for a leader under another reset number.
  */
 
-import { compareHrs, equalBytes, type Hrs, hrsKey, type ParsedSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import { compareHrs, equalBytes, type Hrs, hrsKey, type ParsedSignBytes, SignStateError } from '@quorumsign/sign-state';
 import type { Entry } from 'raft-ts';
 import type { EpochEnd, Intent, Result } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex, hexToBytes } from '../bytes.js';
-import { sentLife } from '../resets/chain-lives.js';
+import { sentResetNumber } from '../resets/chain-resets.js';
 import { decodeEntryData, decodeSnapshotData, encodeSnapshotData, isWellFormed } from './entry-data.js';
 
 /** Results are kept for this many heights below the highest one. */
@@ -76,8 +76,8 @@ export interface ReplicatedStateDeps {
   /** Strict, as `parseSignBytes`. */
   parse(signBytes: Uint8Array): ParsedSignBytes;
   isOurs(chainId: string): boolean;
-  /** This cosigner's life of a chain; default 0. */
-  life?(chainId: string): number;
+  /** This cosigner's reset number of a chain; default 0. */
+  resetNumber?(chainId: string): number;
   /**
    * Whether the chain can be at the height of a message. A chain may begin again under the same id.
    * A valid signature from before would then push out all newer results.
@@ -120,18 +120,18 @@ export class ReplicatedState {
     }
   }
 
-  /** The life that entries about this message name, as it is sent. */
-  lifeOf({ chainId }: ParsedSignBytes): number | undefined {
-    return sentLife(this.#deps.life?.(chainId) ?? 0);
+  /** The reset number that entries about this message name, as it is sent. */
+  resetNumberOf({ chainId }: ParsedSignBytes): number | undefined {
+    return sentResetNumber(this.#deps.resetNumber?.(chainId) ?? 0);
   }
 
-  #isOfLife(message: ParsedSignBytes, { life = 0 }: Intent | Result): boolean {
-    return life === (this.lifeOf(message) ?? 0);
+  #isOfResetNumber(message: ParsedSignBytes, { life: resetNumber = 0 }: Intent | Result): boolean {
+    return resetNumber === (this.resetNumberOf(message) ?? 0);
   }
 
   #takeIntent({ index, term }: Pick<Entry, 'index' | 'term'>, intent: Intent): void {
     const message = this.#parseOrUndefined(intent.signBytes);
-    if (message !== undefined && this.#isOfLife(message, intent)) this.#addIntent({ index, term, message });
+    if (message !== undefined && this.#isOfResetNumber(message, intent)) this.#addIntent({ index, term, message });
   }
 
   /** How this epoch ends, if that is in the log up to `index`. */
@@ -246,7 +246,7 @@ export class ReplicatedState {
           signature,
           extensionHash: first === undefined ? new Uint8Array() : hexToBytes(first[0]),
           extensionSignature: first?.[1] ?? new Uint8Array(),
-          life: this.lifeOf(message),
+          life: this.resetNumberOf(message),
         });
       }
     }
@@ -260,7 +260,7 @@ export class ReplicatedState {
       .map(({ index: at, term, message }) => ({
         index: at,
         term,
-        intent: { signBytes: message.bytes, life: this.lifeOf(message) },
+        intent: { signBytes: message.bytes, life: this.resetNumberOf(message) },
       }));
     return encodeSnapshotData({ results: this.results(), intents, end: this.endAt(index) });
   }
@@ -284,7 +284,7 @@ export class ReplicatedState {
     try {
       return this.#deps.parse(signBytes);
     } catch (error) {
-      if (error instanceof SignBytesError) return undefined;
+      if (error instanceof SignStateError) return undefined;
       throw error;
     }
   }
@@ -303,7 +303,7 @@ export class ReplicatedState {
     if (!isWellFormed(result)) return;
     const message = this.#parseOrUndefined(result.signBytes);
     if (message === undefined || !this.#deps.isOurs(message.chainId) || !this.#deps.isPossible(message)) return;
-    if (!this.#isOfLife(message, result)) return;
+    if (!this.#isOfResetNumber(message, result)) return;
     const chain = this.#chain(message.chainId);
     const found = { message, result };
     if (isKnown(chain, found)) {

@@ -8,7 +8,7 @@ import type { OwnStore } from '../fence/own-store.js';
 import type { Holds } from '../holds/holds.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
-import type { OwnLives } from '../resets/own-lives.js';
+import type { OwnResets } from '../resets/chain-resets.js';
 import { safetyMargin } from '../safety-margin.js';
 import type { ChainHeights } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions, IncomingRequest } from '../types.js';
@@ -27,11 +27,11 @@ interface CreateRequestsDeps {
   readonly self: CoreMember;
   readonly coordinator: Pick<Coordinator, 'reports' | 'votes' | 'sessions'>;
   readonly heights: ChainHeights;
-  readonly holds: Pick<Holds, 'sight' | 'refusal'>;
+  readonly holds: Pick<Holds, 'readings' | 'refusal'>;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
   readonly ownStore: Pick<OwnStore, 'releases'>;
-  readonly lives: OwnLives;
+  readonly resets: OwnResets;
   readonly view: ClusterView;
   readonly vitals: Pick<Vitals, 'of'>;
   readonly policy: LeaderPolicy;
@@ -62,7 +62,7 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     cpuMs: () => given.vitals.of(options.name)?.cpuMs ?? 0,
   });
   const hasMargin = safetyMargin(options.threshold, options.members.length) > 0;
-  const signs = new HeightSigns(heights, hasMargin, given.holds.sight.witnesses);
+  const signs = new HeightSigns(heights, hasMargin, given.holds.readings.heightReadings);
   const requests: Requests = new Requests({
     options,
     deps,
@@ -74,7 +74,7 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     isHearing: () => given.ownStore.releases(deps.monotonicMs()) === 'soon',
     votes: coordinator.votes,
     whyPaused: (message, key) => given.holds.refusal(message, key),
-    leftBehind: given.holds.sight.leftBehind,
+    leftBehind: given.holds.readings.leftBehind,
     chain,
     isLeader,
     roundTripMs: () => coordinator.sessions.roundTripMs(),
@@ -96,7 +96,7 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     chain,
     isConnection,
     isLeader,
-    life: (chainId) => given.lives.own(chainId),
+    resetNumber: (chainId) => given.resets.own(chainId),
     reached: () =>
       options.members
         .filter(({ name }) => name === options.name || connections.has(name))

@@ -8,8 +8,9 @@
  * sends nothing, and the follower keeps the request for the next leader.
  */
 
-import { type ParsedSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import { type ParsedSignBytes, SignStateError } from '@quorumsign/sign-state';
 import type { ForwardReply, ForwardRequest } from '../../gen/cosigner/cosigner.js';
+import { NOTHING } from '../bytes.js';
 import type { LeaderPolicy } from '../cluster/leader-policy.js';
 import { withKey } from '../keys/chain-keys.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
@@ -18,7 +19,6 @@ import type { Outbox } from '../wire/outbox.js';
 import type { Requests } from './requests.js';
 import { withTimestamp } from './with-timestamp.js';
 
-const NOTHING = new Uint8Array();
 const EMPTY: Omit<ForwardReply, 'id'> = {
   signature: NOTHING,
   seconds: 0n,
@@ -38,8 +38,8 @@ export interface ForwardingDeps {
   chain(chainId: string): CoreChain | undefined;
   isConnection(connection: Connection): boolean;
   isLeader(): boolean;
-  /** This cosigner's life of a chain. */
-  life(chainId: string): number;
+  /** This cosigner's reset number of a chain. */
+  resetNumber(chainId: string): number;
   /** Identifiers of the members that this cosigner is connected with, and its own. */
   reached(): number[];
   accept(asked: Omit<IncomingRequest, 'id'>): void;
@@ -65,7 +65,7 @@ export class Forwarding {
       deadlineMs: leftMs,
       node: request.node ?? '',
       reached: this.#deps.reached(),
-      life: this.#deps.state.lifeOf(request.message),
+      life: this.#deps.state.resetNumberOf(request.message),
       key: request.key,
     });
   }
@@ -80,8 +80,8 @@ export class Forwarding {
 
   /** On the leader: a follower forwards a request. */
   asked(from: Connection, { id, ...asked }: ForwardRequest): void {
-    // A vote of another life of the chain must not be signed in this one.
-    if ((asked.life ?? 0) !== this.#deps.life(asked.chainId)) return;
+    // A vote of another reset number of the chain must not be signed under this one.
+    if ((asked.life ?? 0) !== this.#deps.resetNumber(asked.chainId)) return;
     if (!this.#deps.isLeader()) {
       this.#deps.outbox.urgentFrame(from.peer).forwardReplies.push({ id, ...EMPTY, notLeader: true });
       return;
@@ -179,7 +179,7 @@ function claimedMessage({ message }: HeldRequest, { seconds, nanos }: ForwardRep
   try {
     return withTimestamp(message, { seconds, nanos });
   } catch (error) {
-    if (error instanceof SignBytesError) return undefined; // A timestamp that no message can have: the leader lies.
+    if (error instanceof SignStateError) return undefined; // A timestamp that no message can have: the leader lies.
     throw error;
   }
 }

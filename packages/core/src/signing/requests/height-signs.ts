@@ -12,7 +12,7 @@
  */
 
 import { pinnedIdOf, shellWord } from '@quorumsign/base';
-import type { WitnessedHeights, Witnesses } from '../readings/witnesses.js';
+import type { HeightReadings, LiveHeights } from '../readings/height-readings.js';
 import type { ChainHeight, ChainHeights } from '../signer/chain-heights.js';
 import type { HeightAlarm } from '../status-types.js';
 
@@ -47,14 +47,14 @@ const DISTRUST_MS = 60_000;
 export class HeightSigns {
   readonly #heights: ChainHeights;
   readonly #hasMargin: boolean;
-  readonly #witnesses: Pick<Witnesses, 'of'> | undefined;
+  readonly #heightReadings: Pick<HeightReadings, 'of'> | undefined;
   readonly #nodes = new Map<string, Map<string, Node>>();
   /** By chain: the sign that every look has found since a time. */
   readonly #found = new Map<string, { readonly alarm: HeightAlarm; readonly sinceMs: number }>();
 
   /** @param toleratesLiars - whether a cosigner may lie, and so invent nodes */
-  constructor(heights: ChainHeights, hasMargin: boolean, witnesses?: Pick<Witnesses, 'of'>) {
-    this.#witnesses = witnesses;
+  constructor(heights: ChainHeights, hasMargin: boolean, heightReadings?: Pick<HeightReadings, 'of'>) {
+    this.#heightReadings = heightReadings;
     this.#heights = heights;
     this.#hasMargin = hasMargin;
   }
@@ -93,27 +93,25 @@ export class HeightSigns {
 
   /** Whether a request shows two signs. It then waits until the others have come closer. */
   isRacing(message: ChainHeight, by: AskedBy): boolean {
-    const witnessed = this.#witnesses?.of(message.chainId);
-    return witnessed === undefined
-      ? this.#outrunsPaceAndNodes(message, by)
-      : this.#outrunsEndpoints(message, by, witnessed);
+    const live = this.#heightReadings?.of(message.chainId);
+    return live === undefined ? this.#outrunsPaceAndNodes(message, by) : this.#outrunsEndpoints(message, by, live);
   }
 
   /** Tells the operator why a racing request was not signed. */
   racingProblem({ chainId, height }: ChainHeight): string {
-    const witnessed = this.#witnesses?.of(chainId);
-    if (witnessed === undefined)
+    const live = this.#heightReadings?.of(chainId);
+    if (live === undefined)
       return (
         `height ${height} is far ahead of the usual pace of ${chainId}, and most nodes are below it. ` +
         `If the chain is really there, run quorumsign state allow-jump ${shellWord(chainId)} --to ${height} on every cosigner`
       );
     return (
-      `height ${height} was asked for by a node that has raced ahead of ${chainId}: its RPC endpoints are at ${witnessed.highest}. ` +
+      `height ${height} was asked for by a node that has raced ahead of ${chainId}: its RPC endpoints are at ${live.highest}. ` +
       'Stop that node. If it is right, fix the endpoints, or add its own RPC address to chains[].rpc'
     );
   }
 
-  #outrunsEndpoints(message: ChainHeight, by: AskedBy, { highest, reach }: WitnessedHeights): boolean {
+  #outrunsEndpoints(message: ChainHeight, by: AskedBy, { highest, reach }: LiveHeights): boolean {
     const { chainId, height } = message;
     const nowMs = this.#heights.nowMs();
     const live = this.#live(chainId);
@@ -180,7 +178,7 @@ export class HeightSigns {
 
   #sign(signed: ChainHeight, nodes: readonly Node[]): HeightAlarm['sign'] | undefined {
     if (nodes.some(({ height }) => !this.#heights.canBeAt({ ...signed, height }))) return 'ceiling';
-    const reach = this.#witnesses?.of(signed.chainId)?.reach;
+    const reach = this.#heightReadings?.of(signed.chainId)?.reach;
     if (reach === undefined && this.#heights.byPace(signed) === 'ahead') return 'pace';
     if (reach !== undefined && [signed, ...nodes].some(({ height }) => height > reach)) return 'endpoints';
     return this.#areMostBelow(nodes, signed.height - 1n) ? 'nodes' : undefined;

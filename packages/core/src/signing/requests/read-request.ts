@@ -3,7 +3,7 @@
  * for the node.
  */
 
-import { assertExtensionOf, type ParsedSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import { assertExtensionOf, type ParsedSignBytes, SignStateError } from '@quorumsign/sign-state';
 import { bytesToHex } from '../bytes.js';
 import type { HeldRequest, IncomingRequest } from '../types.js';
 
@@ -20,7 +20,7 @@ export interface Reading {
 export function readRequest(
   asked: IncomingRequest,
   { parse, sha256, nowMs, holdMsMax }: Reading,
-): HeldRequest | SignBytesError {
+): HeldRequest | SignStateError {
   const { id, node, key, origin, answer, extensionSignBytes: bytes } = asked;
   try {
     const message = parse(asked.signBytes);
@@ -30,7 +30,7 @@ export function readRequest(
     return { id, node, key, message, extension, arrivedMs: nowMs, deadlineMs, origin, answer, forwardedTo: undefined };
   } catch (error) {
     // A denial is final for a node. So a bug in this cosigner must never become a denial.
-    if (error instanceof SignBytesError) return error;
+    if (error instanceof SignStateError) return error;
     throw error;
   }
 }

@@ -18,6 +18,7 @@ import {
   type ParsedSignBytes,
 } from '@quorumsign/sign-state';
 import type { AskedHeight } from '../../gen/cosigner/cosigner.js';
+import { NOTHING } from '../bytes.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import type { MarkReports } from '../coordinator/mark-reports.js';
 import type { VoteSigning } from '../coordinator/vote-signing.js';
@@ -25,18 +26,17 @@ import { keyAt, noSuchKey, withKey } from '../keys/chain-keys.js';
 import { exceededRound } from '../limits.js';
 import { type LeftBehind, leftBehindProblem } from '../readings/left-behind.js';
 import type { ReplicatedState, VerifiedResult } from '../replication/replicated-state.js';
-import { mismatchProblem } from '../resets/mismatch-problem.js';
 import { type ChainHeights, heightProblem } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions, HeldRequest, Outcome, RefusalCode } from '../types.js';
 import type { AskedBy, HeightSigns } from './height-signs.js';
 import { HeldRequests } from './held-requests.js';
+import { mismatchProblem } from './mismatch-problem.js';
 import { StartQueue } from './start-queue.js';
 
-const NOTHING = new Uint8Array();
 /** Requests held at once; a node has one outstanding, so this is far above any honest number. */
 export const REQUESTS_MAX = 4096;
 /**
- * A request waits this long for peers that are in this cosigner's life of the chain. Then it is
+ * A request waits this long for peers that have this cosigner's reset number of the chain. Then it is
  * given up, so that its node turns to a cosigner that can sign.
  */
 const OUTVOTED_MS = 300;
@@ -111,7 +111,7 @@ export class Requests {
    * A peer reports what its nodes ask for. Every cosigner needs to know, because it may lead next.
    */
   askedOfPeer(cosigner: string, asked: AskedHeight): void {
-    if (!this.#deps.view.sharesLife(cosigner, asked.chainId)) return;
+    if (!this.#deps.view.hasSameResetNumber(cosigner, asked.chainId)) return;
     if (this.#deps.chain(asked.chainId) === undefined) return;
     this.#deps.signs.asked(asked, { cosigner, node: asked.node });
     this.#deps.leftBehind.asked(asked);
@@ -174,7 +174,7 @@ export class Requests {
     }
   }
 
-  /** Why this cosigner cannot have the chain signed, if too few peers are in its life of it. */
+  /** Why this cosigner cannot have the chain signed, if too few peers have its reset number. */
   #outvoted({ message }: HeldRequest): string | undefined {
     const mismatch = this.#deps.view.mismatch(message.chainId);
     return mismatch?.signsHere === false ? mismatchProblem(mismatch) : undefined;
@@ -286,7 +286,7 @@ export class Requests {
   #follow(request: HeldRequest): void {
     if (request.origin !== undefined) return; // Forwarded to a leader that is none any more; its follower asks the next.
     const to = this.#deps.leaderConnection();
-    if (to === undefined || !this.#deps.view.sharesLife(to.peer, request.message.chainId)) return;
+    if (to === undefined || !this.#deps.view.hasSameResetNumber(to.peer, request.message.chainId)) return;
     const before = request.forwardedTo;
     if (before?.connection.connectionId === to.connectionId && before.term === this.#deps.term()) return;
     request.forwardedTo = { connection: to, term: this.#deps.term() };
@@ -498,7 +498,7 @@ export class Requests {
       signature: because.signature,
       extensionHash: NOTHING,
       extensionSignature: NOTHING,
-      life: this.#deps.state.lifeOf(because.message),
+      life: this.#deps.state.resetNumberOf(because.message),
     };
     this.settle(request, { kind: 'denied', message, proof });
   }

@@ -5,16 +5,14 @@
 
 import { formatHrs } from '@quorumsign/sign-state';
 import type { Result } from '../../gen/cosigner/cosigner.js';
-import { hexToBytes } from '../bytes.js';
+import { hexToBytes, NOTHING } from '../bytes.js';
 import type { SignedVote, VoteSigning } from '../coordinator/vote-signing.js';
-import { ImpossibleError } from '../errors.js';
+import { impossible } from '../errors.js';
 import { encodeResult } from '../replication/entry-data.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { CoreDeps } from '../types.js';
 import type { Requests } from './requests.js';
-
-const NOTHING = new Uint8Array();
 
 export interface ResultLogDeps {
   readonly deps: CoreDeps;
@@ -38,14 +36,14 @@ export class ResultLog {
     const { state, requests, votes, deps } = this.#deps;
     const hash = extension === undefined ? '' : (wanted?.hash ?? '');
     const whole = signature ?? state.result(message.chainId, message)?.signature;
-    if (whole === undefined) throw new ImpossibleError('an extension signed beside no vote');
+    if (whole === undefined) throw impossible('an extension signed beside no vote');
     state.addOwn(message, whole, hash, extension ?? NOTHING);
     this.#results.push({
       signBytes: message.bytes,
       signature: whole,
       extensionHash: hexToBytes(hash),
       extensionSignature: extension ?? NOTHING,
-      life: state.lifeOf(message),
+      life: state.resetNumberOf(message),
     });
     if (origin !== undefined) origin.hasSignature = signed.isKnownAtOrigin;
     // Answer the waiting nodes first, and write to the log later.

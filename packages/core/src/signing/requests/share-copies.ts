@@ -9,6 +9,7 @@
 
 import { compareHrs, equalBytes } from '@quorumsign/sign-state';
 import type { ShareCopy } from '../../gen/cosigner/cosigner.js';
+import { NOTHING } from '../bytes.js';
 import { verifiedAggregate } from '../coordinator/aggregate.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import { MESSAGES_MAX, type PendingRelease } from '../signer/share-release.js';
@@ -19,7 +20,6 @@ import type { Requests } from './requests.js';
 /** Sessions of one signer whose shares wait for those of the others: two of each chain. */
 const WAITING_MAX = 512;
 const SHARE_BYTES = 32;
-const NOTHING = new Uint8Array();
 
 export interface ShareCopiesDeps {
   readonly options: CoreOptions;

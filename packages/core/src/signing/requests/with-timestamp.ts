@@ -8,7 +8,7 @@ import {
 /**
  * The message that an answer's signature covers. If another node has asked first, it has that node's time.
  *
- * @throws SignBytesError for a time that no message can have
+ * @throws SignStateError for a time that no message can have
  */
 export function withTimestamp(asked: ParsedSignBytes, timestamp: Timestamp): ParsedSignBytes {
   if (asked.timestamp.seconds === timestamp.seconds && asked.timestamp.nanos === timestamp.nanos) return asked;

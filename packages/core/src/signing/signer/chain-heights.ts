@@ -10,7 +10,7 @@
 
 import { shellWord } from '@quorumsign/base';
 import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
-import { ImpossibleError } from '../errors.js';
+import { impossible } from '../errors.js';
 import type { HeightBudget } from '../storage/records.js';
 import { BLOCK_MS_MIN, beginBudget, DAY_MS, HeightEstimate } from './height-budget.js';
 
@@ -92,10 +92,10 @@ export class ChainHeights {
     return new Map([...this.#open.keys(), ...this.#estimates.keys()].map((chainId) => [chainId, this.of(chainId)]));
   }
 
-  /** The height budget of a chain. @throws ImpossibleError if there is none */
+  /** The height budget of a chain. @throws impossible if there is none */
   of(chainId: string): HeightBudget {
     const budget = this.#estimates.get(chainId)?.budget(this.#deps.wallMs() - this.nowMs()) ?? this.#open.get(chainId);
-    if (budget === undefined) throw new ImpossibleError(`nothing is known of the height of ${chainId}`);
+    if (budget === undefined) throw impossible(`nothing is known of the height of ${chainId}`);
     return budget;
   }
 

@@ -11,7 +11,7 @@
  */
 
 import { compareHrs, equalBytes, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';
-import { ImpossibleError } from '../errors.js';
+import { impossible } from '../errors.js';
 
 export class Marks {
   readonly #latest = new Map<string, MarkRecord>();
@@ -41,7 +41,7 @@ export class Marks {
   move(mark: MarkRecord): void {
     const before = this.#latest.get(mark.chainId);
     if (before !== undefined && compareHrs(mark, before) <= 0) {
-      throw new ImpossibleError(`a mark of ${mark.chainId} would fall from height ${before.height} to ${mark.height}`);
+      throw impossible(`a mark of ${mark.chainId} would fall from height ${before.height} to ${mark.height}`);
     }
     this.#latest.set(mark.chainId, mark);
   }
@@ -49,7 +49,7 @@ export class Marks {
   /** Puts a lower mark in the place of a floor. */
   lower(mark: MarkRecord): void {
     if (this.#latest.get(mark.chainId)?.signBytes !== undefined)
-      throw new ImpossibleError(`a signed message of ${mark.chainId} would be forgotten`);
+      throw impossible(`a signed message of ${mark.chainId} would be forgotten`);
     this.#latest.set(mark.chainId, mark);
   }
 

@@ -13,7 +13,7 @@ import type { BoundSession, Frost, NonceCommitment, NoncePair, NoncePool, Signin
 import { equalBytes } from '@quorumsign/sign-state';
 import type { NonceCommitment as ListedCommitment } from '../../gen/cosigner/cosigner.js';
 import { bytesKey } from '../bytes.js';
-import { ImpossibleError } from '../errors.js';
+import { impossible } from '../errors.js';
 import { lazily } from '../lazily.js';
 import type { Connection, CoreChain } from '../types.js';
 
@@ -61,7 +61,7 @@ export function refused(reason: string): Refusal {
 
 /** The coordinator binds its own session. A bug there must not get other bytes past the rule. */
 function boundTo(message: Uint8Array, session: BoundSession): BoundSession {
-  if (!equalBytes(session.message, message)) throw new ImpossibleError('a session of bytes that the rule has not seen');
+  if (!equalBytes(session.message, message)) throw impossible('a session of bytes that the rule has not seen');
   return session;
 }
 

@@ -30,7 +30,7 @@ import {
   type ParsedSignBytes,
   parseSignBytes,
   RAW_BYTES_KINDS,
-  SignBytesError,
+  SignStateError,
 } from '@quorumsign/sign-state';
 import type { MessageToSign, RawShareRequest, ShareRequest } from '../../gen/cosigner/cosigner.js';
 import { isFrostErrorByPeer } from '../errors.js';
@@ -246,7 +246,7 @@ function checkMessages(messages: readonly MessageToSign[], message: ParsedSignBy
     try {
       assertExtensionOf(message, each.extensionSignBytes);
     } catch (error) {
-      if (!(error instanceof SignBytesError)) throw error;
+      if (!(error instanceof SignStateError)) throw error;
       return error.message;
     }
   }

@@ -1,5 +1,5 @@
 /**
- * What the store says of a chain beside its mark and its lives: whether it may be signed, above which
+ * What the store says of a chain beside its mark and its resets: whether it may be signed, above which
  * floor, and with which keys (ADR 35). The record outlives the chain's entry in quorumsign.yaml.
  */
 
@@ -33,13 +33,13 @@ export interface Precommit {
 }
 
 export interface ChainRecord {
-  /** Floors and signatures count only in this life of the chain. A hold counts in all. */
-  readonly life: number;
+  /** Floors and signatures count only under this reset number of the chain. A hold counts under all. */
+  readonly resetNumber: number;
   readonly hold: Hold | undefined;
   /** Of the hold, or of the last one that was ended. A later hold has a higher one. */
   readonly number: number;
   /** What a second signer has signed. It holds the key that made it, until a later resume covers it. */
-  readonly foreign: Precommit | undefined;
+  readonly provenVote: Precommit | undefined;
   /** A second signer was seen with both keys of a rotation. */
   readonly isEveryKey: boolean;
   /** The highest floor that `resume` has set. */
@@ -49,13 +49,13 @@ export interface ChainRecord {
   /** Defined while the mark is only a typed floor. `holds/floors.ts` reads and changes it. */
   readonly covers: { readonly mark: MarkRecord | undefined; readonly floors: readonly MarkRecord[] } | undefined;
   /** The heights of mistyped floors that were corrected, the latest last. */
-  readonly withdrawn: readonly bigint[];
+  readonly correctedFloors: readonly bigint[];
   /** This store has given no share above this, even if others' votes raise its mark. It lasts until the next share. */
   readonly unsharedAbove: { readonly mark: MarkRecord | undefined } | undefined;
   /** When the last floor was claimed, by this cosigner's clock. It lasts until the next share. */
   readonly claimedMs?: number | undefined;
   /** The highest precommit that this cosigner disowns, or has seen during a hold. It lasts until the next share. */
-  readonly suspect?: Precommit | undefined;
+  readonly suspectedVote?: Precommit | undefined;
   /** A file has released the chain, and this store has given no share for it. */
   readonly isUntried: boolean;
   /** The chain's entry at the last load. `unknown`: this release has not loaded it with this store. */
@@ -69,25 +69,32 @@ export interface ChainRecord {
 /** By chain. */
 export type ChainRecords = ReadonlyMap<string, ChainRecord>;
 
-const NEW_LIFE = {
-  foreign: undefined,
+const AFTER_A_RESET = {
+  provenVote: undefined,
   isEveryKey: false,
   resumed: undefined,
   fileFloor: undefined,
   covers: undefined,
-  withdrawn: [],
+  correctedFloors: [],
   unsharedAbove: undefined,
   claimedMs: undefined,
-  suspect: undefined,
+  suspectedVote: undefined,
   isUntried: false,
 } as const;
 
 /** Absence is never permission. */
-export const NO_RECORD: ChainRecord = { life: 0, hold: 'new', number: 0, entry: 'gone', keys: [], ...NEW_LIFE };
+export const NO_RECORD: ChainRecord = {
+  resetNumber: 0,
+  hold: 'new',
+  number: 0,
+  entry: 'gone',
+  keys: [],
+  ...AFTER_A_RESET,
+};
 
-/** What counts of a record in a life of its chain. */
-export function recordInLife(record: ChainRecord, life: number): ChainRecord {
-  return record.life === life ? record : { ...record, life, ...NEW_LIFE };
+/** What counts of a record under a reset number of its chain. */
+export function recordUnder(record: ChainRecord, resetNumber: number): ChainRecord {
+  return record.resetNumber === resetNumber ? record : { ...record, resetNumber, ...AFTER_A_RESET };
 }
 
 /**
@@ -95,14 +102,14 @@ export function recordInLife(record: ChainRecord, life: number): ChainRecord {
  * the record after the mark.
  */
 export function afterMark(record: ChainRecord): ChainRecord {
-  if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.suspect && !record.isUntried)
+  if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.suspectedVote && !record.isUntried)
     return record;
   return {
     ...record,
     covers: undefined,
     unsharedAbove: undefined,
     claimedMs: undefined,
-    suspect: undefined,
+    suspectedVote: undefined,
     isUntried: false,
   };
 }
@@ -116,14 +123,24 @@ function readPrecommit({ signBytes, signature }: SignedPrecommit): Precommit {
 }
 
 export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
-  const { life, foreign, resumed, fileFloor, covers, withdrawn, unsharedAbove, claimedMs, isUntried, isEveryKey } =
-    record;
+  const {
+    resetNumber,
+    provenVote,
+    resumed,
+    fileFloor,
+    covers,
+    correctedFloors,
+    unsharedAbove,
+    claimedMs,
+    isUntried,
+    isEveryKey,
+  } = record;
   const bytesOf = (mark: MarkRecord | undefined): Uint8Array => (mark ? encodeMarkRecord(mark) : new Uint8Array());
   return {
     version: FORMATS.pause.version,
     chainId,
-    life,
-    foreign: foreign && sentPrecommit(foreign),
+    life: resetNumber,
+    foreign: provenVote && sentPrecommit(provenVote),
     resumed: resumed && encodeMarkRecord(resumed),
     permit: {
       hold: HOLDS.indexOf(record.hold),
@@ -133,7 +150,7 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
       fileFloor: fileFloor && encodeMarkRecord(fileFloor),
       covers: covers && bytesOf(covers.mark),
       coveredFloors: covers?.floors.map(bytesOf) ?? [],
-      withdrawn: [...withdrawn],
+      withdrawn: [...correctedFloors],
       returned: unsharedAbove && bytesOf(unsharedAbove.mark),
       claimedMs: claimedMs === undefined ? undefined : BigInt(claimedMs),
       nextKeyHeight: record.nextKeyHeight,
@@ -144,7 +161,10 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
 }
 
 export function storedRecord(chainId: string, record: ChainRecord): CoreRecord {
-  const stored = { ...sentRecord(chainId, record), suspect: record.suspect && sentPrecommit(record.suspect) };
+  const stored = {
+    ...sentRecord(chainId, record),
+    suspect: record.suspectedVote && sentPrecommit(record.suspectedVote),
+  };
   return { type: RECORD_PAUSE, payload: PauseRecord.encode(stored).finish() };
 }
 
@@ -154,21 +174,28 @@ export function storedRecords(records: ChainRecords | undefined): CoreRecord[] {
 }
 
 /** Voids a mark that is a mistyped floor. The right mark follows in the same batch. */
-export function voidingRecord(chainId: string, record: ChainRecord): CoreRecord {
+export function correctionRecord(chainId: string, record: ChainRecord): CoreRecord {
   const voiding = { ...sentRecord(chainId, record), voidsMark: true };
   return { type: RECORD_PAUSE, payload: PauseRecord.encode(voiding).finish() };
 }
 
-/** No signature is verified here. @throws MarkRecordError, SignBytesError */
-export function readRecord({ chainId, life, foreign, suspect, resumed, permit }: PauseRecord): ChainRecord {
+/** No signature is verified here. @throws SignStateError */
+export function readRecord({
+  chainId,
+  life: resetNumber,
+  foreign: provenVote,
+  suspect: suspectedVote,
+  resumed,
+  permit,
+}: PauseRecord): ChainRecord {
   const markOf = (bytes: Uint8Array | undefined): MarkRecord | undefined => {
     const mark = bytes === undefined || bytes.length === 0 ? undefined : decodeMarkRecord(Uint8Array.from(bytes));
     return mark?.chainId === chainId ? mark : undefined;
   };
   const paused = {
-    life,
-    foreign: foreign && readPrecommit(foreign),
-    suspect: suspect && readPrecommit(suspect),
+    resetNumber,
+    provenVote: provenVote && readPrecommit(provenVote),
+    suspectedVote: suspectedVote && readPrecommit(suspectedVote),
     resumed: markOf(resumed),
   };
   if (permit === undefined) return { ...NO_RECORD, ...paused, ...missingPermit(resumed !== undefined) };
@@ -182,7 +209,7 @@ export function readRecord({ chainId, life, foreign, suspect, resumed, permit }:
       mark: markOf(permit.covers),
       floors: permit.coveredFloors.slice(0, FLOORS_MAX).flatMap((each) => markOf(each) ?? []),
     },
-    withdrawn: permit.withdrawn.slice(-FLOORS_MAX),
+    correctedFloors: permit.withdrawn.slice(-FLOORS_MAX),
     unsharedAbove: permit.returned && { mark: markOf(permit.returned) },
     claimedMs: permit.claimedMs === undefined ? undefined : Number(permit.claimedMs),
     nextKeyHeight: permit.nextKeyHeight,

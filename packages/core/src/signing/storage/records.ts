@@ -29,11 +29,11 @@ import {
 } from '../../gen/cosigner/cosigner.js';
 import { hexToBytes } from '../bytes.js';
 import { type Epoch, FIRST_EPOCH, NO_EPOCH } from '../epoch.js';
-import type { Lives } from '../resets/chain-lives.js';
+import type { ResetsByChain } from '../resets/chain-resets.js';
 import type { CoreRecord } from '../types.js';
 import { encodeEntry, encodeSnapshot } from '../wire/log-codec.js';
 import { type ChainRecords, storedRecords } from './chain-record.js';
-import { livesRecords } from './lives-record.js';
+import { resetsRecords } from './resets-record.js';
 
 export const RECORD_HARD_STATE = 1;
 export const RECORD_TRUNCATE = 2;
@@ -90,8 +90,8 @@ export interface RestoredCore {
   readonly closedFor: string;
   /** By chain. */
   readonly heights: ReadonlyMap<string, HeightBudget>;
-  /** Of the chains that were reset. `marks` and `heights` are those of their current lives. */
-  readonly lives?: Lives | undefined;
+  /** Of the chains that were reset. `marks` and `heights` are those of their current reset numbers. */
+  readonly resets?: ResetsByChain | undefined;
   /** The record of each chain. */
   readonly chainRecords?: ChainRecords | undefined;
   /** The cluster was recovered once, so it may have signed chains that it does not know. */
@@ -177,20 +177,12 @@ export function heightBudgetRecord(chainId: string, budget: HeightBudget): CoreR
   return { type: RECORD_HEIGHT_BUDGET, payload };
 }
 
-/**
- * The first records of a cosigner's first store: its marks, and that it does not take part yet.
- *
- * @param lost - members that are gone for good
- */
-export function newStoreRecords(
-  marks: readonly MarkRecord[],
-  epoch: Epoch = FIRST_EPOCH,
-  lost: readonly string[] = [],
-): CoreRecord[] {
-  return [epochRecord(epoch), ...marks.map(markRecord), admissionRecord(Admission.FIRST, { lost })];
+/** The first records of a cosigner's first store: its marks, and that it does not take part yet. */
+export function newStoreRecords(marks: readonly MarkRecord[], epoch: Epoch = FIRST_EPOCH): CoreRecord[] {
+  return [epochRecord(epoch), ...marks.map(markRecord), admissionRecord(Admission.FIRST, { lost: [] })];
 }
 
-/** The same for a store that `recover` makes. */
+/** The same for a store that `recover` makes. @param lost - members that are gone for good */
 export function recoveredStoreRecords(
   marks: readonly MarkRecord[],
   epoch: Epoch,
@@ -228,7 +220,7 @@ export function dumpRecords(state: RestoredStore): CoreRecord[] {
     ...[...peerStores].map(([peer, store]) => peerStoreRecord(peer, store, state.hearsay?.get(peer))),
     ...(admission === Admission.ADMITTED && lost.length === 0 ? [] : [admissionRecord(admission, { refusal, lost })]),
     ...(closedFor === '' ? [] : [closingRecord(closedFor)]),
-    ...livesRecords(state.lives),
+    ...resetsRecords(state.resets),
     ...marks.map(markRecord),
     ...storedRecords(state.chainRecords),
     ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),

@@ -1,6 +1,6 @@
 /** Rebuilds a cosigner's state from the records of its store (`records.ts`). */
 
-import { assertKnownVersion, NewerFormatError } from '@quorumsign/base';
+import { assertKnownVersion, newerRelease, Problem } from '@quorumsign/base';
 import { compareHrs, decodeMarkRecord, type MarkRecord } from '@quorumsign/sign-state';
 import type { Entry, HardState, Snapshot } from 'raft-ts';
 import {
@@ -21,13 +21,11 @@ import {
 } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../bytes.js';
 import { type Epoch, FIRST_EPOCH, isSameEpoch } from '../epoch.js';
-import { StoreContentError } from '../errors.js';
-import type { ChainLives } from '../resets/chain-lives.js';
+import type { ChainResets } from '../resets/chain-resets.js';
 import type { CoreRecord } from '../types.js';
 import { decodeEntry, decodeSnapshot } from '../wire/log-codec.js';
 import { rawField } from '../wire/raw-fields.js';
 import { afterMark, type ChainRecord, RECORD_PAUSE, readRecord } from './chain-record.js';
-import { decodeLivesRecord, RECORD_LIVES } from './lives-record.js';
 import { firstLayoutOfChanges } from './old-records.js';
 import {
   type HeardStores,
@@ -46,6 +44,7 @@ import {
   RECORD_TRUNCATE,
   type RestoredStore,
 } from './records.js';
+import { decodeResetsRecord, RECORD_RESETS } from './resets-record.js';
 
 /** The state of an epoch while it is rebuilt. */
 interface FoldedEpoch {
@@ -71,7 +70,7 @@ function beginEpoch(epoch: Epoch, begunMs: number): FoldedEpoch {
 /**
  * Looks at all records before any is decoded: beside a newer record, an older one may seem wrong.
  *
- * @throws NewerFormatError
+ * @throws Problem `NEWER_RELEASE`
  */
 export function assertKnownRecords(records: readonly CoreRecord[]): void {
   const origin = 'the store';
@@ -79,12 +78,12 @@ export function assertKnownRecords(records: readonly CoreRecord[]): void {
     if (type === RECORD_EPOCH) assertKnownVersion('storeRecord', rawField(payload, 4), origin);
     if (type === RECORD_MARK) assertKnownVersion('mark', payload[0], origin);
     if (type === RECORD_SNAPSHOT) assertKnownVersion('logSnapshot', rawField(rawField(payload, 3), 1), origin);
-    if (type === RECORD_LIVES) assertKnownVersion('reset', rawField(payload, 1), origin);
+    if (type === RECORD_RESETS) assertKnownVersion('reset', rawField(payload, 1), origin);
     if (type === RECORD_PAUSE) assertKnownVersion('pause', rawField(payload, 1), origin);
     // A batch has a checksum, so no damage makes these.
-    if (type > RECORD_PAUSE) throw new NewerFormatError('storeRecord', origin, `type ${type}`);
+    if (type > RECORD_PAUSE) throw newerRelease('storeRecord', origin, `type ${type}`);
     const kind = type === RECORD_ENTRY ? rawField(payload, 4) : undefined;
-    if (typeof kind === 'number' && kind > 0) throw new NewerFormatError('storeRecord', origin, `entry kind ${kind}`);
+    if (typeof kind === 'number' && kind > 0) throw newerRelease('storeRecord', origin, `entry kind ${kind}`);
   }
 }
 
@@ -96,7 +95,7 @@ export function decodeChangeRecord(payload: Uint8Array): ChangeRecord {
 /**
  * Rebuilds the state from recovered records.
  *
- * @throws NewerFormatError; StoreContentError if the records contradict each other. The store is
+ * @throws Problem `NEWER_RELEASE`, `STORE_CONTENT` if the records contradict each other. The store is
  *   then damaged or foreign. Nothing may be signed with it
  */
 export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
@@ -104,14 +103,13 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
   const last = records.findLast(({ type }) => type === RECORD_CHANGE);
   // It may have promised the others to begin the next epoch, with marks that only this record has.
   if (last !== undefined && firstLayoutOfChanges(last.payload) === 'under way')
-    throw new StoreContentError(
-      'no change of the members that the first release (commit 3d3ecd5) has begun',
-      'one under way',
-      'finish it or withdraw from it with that release, and upgrade then',
+    throw new Problem(
+      'STORE_CONTENT',
+      'expected no change of the members that the first release (commit 3d3ecd5) has begun, found one under way; finish it or withdraw from it with that release, and upgrade then',
     );
   const marks = new Map<string, MarkRecord>();
   const heights = new Map<string, HeightBudget>();
-  const lives = new Map<string, ChainLives>();
+  const resets = new Map<string, ChainResets>();
   const chainRecords = new Map<string, ChainRecord>();
   let wasRecovered = false;
   let now = beginEpoch(FIRST_EPOCH, 0);
@@ -183,9 +181,9 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
         heights.set(record.chainId, budgetOf(record));
         break;
       }
-      case RECORD_LIVES: {
-        const { chainId, ...ofChain } = decodeLivesRecord(payload);
-        lives.set(chainId, ofChain);
+      case RECORD_RESETS: {
+        const { chainId, ...ofChain } = decodeResetsRecord(payload);
+        resets.set(chainId, ofChain);
         marks.delete(chainId);
         heights.delete(chainId);
         break;
@@ -206,7 +204,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
   const { hardState, snapshot, entries, ...state } = now;
   const raft = { hardState, entries, snapshot };
   const rare = {
-    ...(lives.size === 0 ? {} : { lives }),
+    ...(resets.size === 0 ? {} : { resets }),
     ...(chainRecords.size === 0 ? {} : { chainRecords }),
     ...(wasRecovered ? { wasRecovered } : {}),
   };
@@ -228,6 +226,6 @@ function budgetOf(record: HeightBudgetRecord): HeightBudget {
   };
 }
 
-function damaged(expected: string, found: string): StoreContentError {
-  return new StoreContentError(expected, found);
+function damaged(expected: string, found: string): Problem {
+  return new Problem('STORE_CONTENT', `expected ${expected}, found ${found}; do not start this cosigner on this store`);
 }

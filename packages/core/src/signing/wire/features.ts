@@ -3,7 +3,7 @@
  * peer. It still sends the bits, because release 0.4.0 uses a feature only with a peer that names it.
  */
 
-import { PeerInputError } from '../errors.js';
+import { isProblem } from '@quorumsign/base';
 import { decodeFrame } from './peer-decoding.js';
 
 /** Nonces are published for any chain (ADR 31). */
@@ -27,7 +27,7 @@ export function isOfOlderRelease(bytes: Uint8Array): boolean | undefined {
     const { position, features = 0 } = decodeFrame(bytes);
     return position === undefined ? undefined : (features & PULSES) === 0;
   } catch (error) {
-    if (error instanceof PeerInputError) return undefined; // The core reports such a frame.
+    if (isProblem(error, 'peer-input')) return undefined; // The core reports such a frame.
     throw error;
   }
 }

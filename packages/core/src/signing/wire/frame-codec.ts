@@ -3,10 +3,11 @@
  * are the two ends of the stream, so a peer can only speak for itself.
  */
 
+import type { Problem } from '@quorumsign/base';
 import type { Entry, Message } from 'raft-ts';
 import { type LogEntry, type RaftMessage, RaftMessage_Type as Type } from '../../gen/cosigner/cosigner.js';
 import { CHANGE_BYTES_MAX } from '../capacity.js';
-import { PeerInputError } from '../errors.js';
+import { badInput } from '../errors.js';
 import { decodeEntry, decodeSnapshot, encodeEntry, encodeSnapshot } from './log-codec.js';
 
 /**
@@ -80,7 +81,7 @@ export function encodeRaftMessage(message: Message): RaftMessage {
 /**
  * @returns undefined for a type that this version does not know. The peer is newer, and the message
  *   is dropped
- * @throws PeerInputError `ENTRY_REFUSED`, see `log-codec.ts`
+ * @throws Problem `ENTRY_REFUSED`, see `log-codec.ts`
  */
 export function decodeRaftMessage(wire: RaftMessage, from: string, to: string): Message | undefined {
   const { term } = wire;
@@ -144,6 +145,6 @@ function entryOf(wire: LogEntry): Entry {
   return entry;
 }
 
-function refused(problem: string): PeerInputError {
-  return new PeerInputError({ code: 'ENTRY_REFUSED', problem });
+function refused(problem: string): Problem {
+  return badInput('ENTRY_REFUSED', problem);
 }

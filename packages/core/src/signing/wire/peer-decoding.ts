@@ -8,7 +8,7 @@
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import type { Format } from '@quorumsign/base';
 import { Frame } from '../../gen/cosigner/cosigner.js';
-import { assertKnownFromPeer, PeerInputError, readFromPeer } from '../errors.js';
+import { assertKnownFromPeer, badInput, readFromPeer } from '../errors.js';
 import { rawField } from './raw-fields.js';
 
 /**
@@ -28,7 +28,7 @@ const NAME_BYTES_MAX = 32;
  * The decoder has no error class of its own. So every error of `decode` counts as the peer's fault,
  * and `decode` must do nothing else.
  *
- * @throws PeerInputError `FRAME_MALFORMED`
+ * @throws Problem `FRAME_MALFORMED`
  */
 export function decodeFromPeer<T>(
   message: { decode(input: BinaryReader | Uint8Array): T },
@@ -52,7 +52,7 @@ function unpooled(bytes: Uint8Array): Uint8Array {
  * is the version looked for separately, so a frame is read once on the way to a signature.
  *
  * @param field - the number of `version` in the message
- * @throws PeerInputError `NEWER_RELEASE`, `FRAME_MALFORMED`
+ * @throws Problem `NEWER_RELEASE`, `FRAME_MALFORMED`
  */
 export function decodeVersioned<T extends { readonly version?: number | undefined }>(
   { format, field }: { readonly format: Format; readonly field: number },
@@ -74,7 +74,7 @@ export function decodeVersioned<T extends { readonly version?: number | undefine
 /**
  * Also limits the names in the frame, because they are turned into text.
  *
- * @throws PeerInputError `NEWER_RELEASE`, `FRAME_MALFORMED`, `NAME_REFUSED`
+ * @throws Problem `NEWER_RELEASE`, `FRAME_MALFORMED`, `NAME_REFUSED`
  */
 export function decodeFrame(bytes: Uint8Array): Frame {
   const frame = decodeVersioned({ format: 'frame', field: 17 }, Frame, bytes);
@@ -89,7 +89,7 @@ export function decodeFrame(bytes: Uint8Array): Frame {
 function assertName(name: Uint8Array | undefined): void {
   if (name === undefined || name.length <= NAME_BYTES_MAX) return;
   const problem = `expected a name or digest of at most ${NAME_BYTES_MAX} bytes, found ${name.length}`;
-  throw new PeerInputError({ code: 'NAME_REFUSED', problem });
+  throw badInput('NAME_REFUSED', problem);
 }
 
 class BoundedReader extends BinaryReader {

@@ -1,5 +1,6 @@
 /** Marks as they go from one cosigner to another. */
 
+import type { Problem } from '@quorumsign/base';
 import {
   decodeMarkRecord,
   encodeMarkRecord,
@@ -9,16 +10,16 @@ import {
   type Step,
 } from '@quorumsign/sign-state';
 import type { ReportedMark } from '../../gen/cosigner/cosigner.js';
-import { isMarkError, PeerInputError, readFromPeer } from '../errors.js';
+import { NOTHING } from '../bytes.js';
+import { badInput, isMarkError, readFromPeer } from '../errors.js';
 
-const NOTHING = new Uint8Array();
 const STEPS: readonly Step[] = ['proposal', 'prevote', 'precommit'];
 
 export function reportedMark({ chainId, height, round, step, signBytes }: MarkRecord, durable: boolean): ReportedMark {
   return { chainId, height, round, step: STEP_NUMBER[step], signBytes: signBytes?.bytes ?? NOTHING, durable };
 }
 
-/** @throws PeerInputError `MARK_REFUSED` for a mark that contradicts itself or cannot be read */
+/** @throws Problem `MARK_REFUSED` for a mark that contradicts itself or cannot be read */
 export function markFromPeer(reported: ReportedMark): MarkRecord {
   return readFromPeer('MARK_REFUSED', isMarkError, () => {
     const { chainId, height, round } = reported;
@@ -40,6 +41,6 @@ export function markFromPeer(reported: ReportedMark): MarkRecord {
   });
 }
 
-function refused(problem: string): PeerInputError {
-  return new PeerInputError({ code: 'MARK_REFUSED', problem });
+function refused(problem: string): Problem {
+  return badInput('MARK_REFUSED', problem);
 }

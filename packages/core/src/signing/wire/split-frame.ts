@@ -4,8 +4,7 @@
  */
 
 import { Frame } from '../../gen/cosigner/cosigner.js';
-
-const NOTHING = new Uint8Array();
+import { NOTHING } from '../bytes.js';
 
 export function emptyFrame(): Frame {
   return Frame.decode(NOTHING);
@@ -38,7 +37,7 @@ export function splitFrame(frame: Frame, bytesMax: number, sizeOf: (frame: Frame
 
 /** Each function puts one item of the frame into another frame. */
 function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
-  const { position, remembered, lives, stores, marks, served, pulse } = frame;
+  const { position, remembered, lives: resets, stores, marks, served, pulse } = frame;
   if (served !== undefined) {
     yield (into) => {
       into.served = served;
@@ -53,7 +52,7 @@ function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
     yield (into) => {
       into.position = position;
       into.remembered = remembered;
-      into.lives = lives;
+      into.lives = resets;
     };
   }
   if (pulse !== undefined) {

@@ -1,15 +1,15 @@
 /** Reads the canonical commits below the newest one, in rising order and within bounds. */
 
-import { asEndpointError, EndpointError, type Problem } from '../problem.js';
 import { CATCH_UP_MAX, highest, LAG_MAX, READ_BACK } from '../reading.js';
 import type { Commit, EndpointReader } from '../rpc/endpoint-reader.js';
+import { isPassing, rpcFailed, type Trouble, troubleOf } from '../trouble.js';
 
 const AT_ONCE = 4n;
 
 export interface BacklogEvents {
   found(commit: Commit): void;
   /** A height has no verdict from this endpoint, which works otherwise. */
-  lacks(problem: Problem): void;
+  lacks(problem: Trouble): void;
 }
 
 export interface Turn {
@@ -35,7 +35,7 @@ export class Backlog {
    * Reads at most {@link READ_BACK} commits, and stops when the time is up, so that the tip does not wait.
    *
    * @returns whether more are left, and can be read at once
-   * @throws EndpointError; what was read until then counts
+   * @throws Problem `RPC_FAILED`; what was read until then counts
    */
   async read(tip: bigint, earliest: bigint, { isWanted, hasTime }: Turn): Promise<boolean> {
     if (tip === this.#waitsAt) return false;
@@ -49,45 +49,45 @@ export class Backlog {
     for (let from = first; from < end; from += AT_ONCE) {
       const count = Number(from + AT_ONCE < end ? AT_ONCE : end - from);
       const heights = Array.from({ length: count }, (_, index) => from + BigInt(index));
-      const errors = await Promise.all(heights.map((height) => this.#readOne(height, isWanted)));
+      const troubles = await Promise.all(heights.map((height) => this.#readOne(height, isWanted)));
       if (!isWanted()) return false;
-      for (const [index, height] of heights.entries()) if (!this.#goesOn(height, tip, errors[index])) return false;
+      for (const [index, height] of heights.entries()) if (!this.#goesOn(height, tip, troubles[index])) return false;
       if (!hasTime()) return from + AT_ONCE < tip;
     }
     return end < tip;
   }
 
-  async #readOne(height: bigint, isWanted: () => boolean): Promise<EndpointError | undefined> {
+  async #readOne(height: bigint, isWanted: () => boolean): Promise<Trouble | undefined> {
     try {
       const commit = await this.#reader.pastCommit(height);
       const absence = commit.isCanonical ? await this.#absenceIn(commit) : undefined;
       if (isWanted()) this.#events.found({ ...commit, absence });
-      return commit.isCanonical ? undefined : new EndpointError('no-result', 'it has only its seen commit');
+      return commit.isCanonical ? undefined : { cause: 'no-result', text: 'it has only its seen commit' };
     } catch (error) {
-      return asEndpointError(error);
+      return troubleOf(error);
     }
   }
 
   async #absenceIn(commit: Commit): Promise<Commit['absence']> {
     try {
       return await this.#reader.absenceIn(commit);
-    } catch (thrown) {
-      const error = asEndpointError(thrown);
-      if (error.isPassing) throw error;
-      const text = `it cannot tell a missed block from one outside the active set: ${error.problem.text}`;
+    } catch (error) {
+      const trouble = troubleOf(error);
+      if (isPassing(trouble)) throw error;
+      const text = `it cannot tell a missed block from one outside the active set: ${trouble.text}`;
       this.#events.lacks({ cause: 'no-validators', text });
       return undefined;
     }
   }
 
-  /** @throws the error, unless it only says that this commit is missing, or cannot be had now */
-  #goesOn(height: bigint, tip: bigint, error: EndpointError | undefined): boolean {
+  /** @throws Problem `RPC_FAILED`, unless it only says that this commit is missing, or cannot be had now */
+  #goesOn(height: bigint, tip: bigint, trouble: Trouble | undefined): boolean {
     // The tip has come, so the endpoint stays live.
-    if (error?.isPassing) {
-      this.#events.lacks(error.problem);
+    if (trouble !== undefined && isPassing(trouble)) {
+      this.#events.lacks(trouble);
       return false;
     }
-    const isMissing = error?.problem.cause === 'no-result' || error?.problem.cause === 'http-status';
+    const isMissing = trouble?.cause === 'no-result' || trouble?.cause === 'http-status';
     if (isMissing && tip - height <= LAG_MAX) {
       this.#waitsAt = tip;
       return false;
@@ -95,11 +95,11 @@ export class Backlog {
     // Also after a lie. To ask for that height again and again would hide all later ones.
     this.readTo = height;
     if (isMissing) this.#events.lacks(pruned(height));
-    else if (error !== undefined) throw error;
+    else if (trouble !== undefined) throw rpcFailed(trouble.cause, trouble.text, trouble.retryMs);
     return true;
   }
 }
 
-function pruned(height: bigint): Problem {
+function pruned(height: bigint): Trouble {
   return { cause: 'pruned', text: `it has no commit of height ${height}: it may be pruned` };
 }

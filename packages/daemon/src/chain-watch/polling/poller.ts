@@ -2,13 +2,13 @@
  * Polls one endpoint. A block costs two requests: the newest commit, which shows a precommit at once,
  * and the canonical commit below it. `/status` is asked only while the endpoint is not live.
  *
- * Invariant: the findings of a poll are reported before the reading that has their height.
+ * Invariant: the commits of a poll are reported before the reading that has their height.
  */
 
 import type { EndpointState } from '../chain-watch.js';
-import { asEndpointError, EndpointError, type Problem } from '../problem.js';
 import { type Clocks, type CommitReading, ceiling, type Reading, recentMs, staleMs } from '../reading.js';
 import type { Commit, EndpointReader } from '../rpc/endpoint-reader.js';
+import { rpcFailed, type Trouble, troubleOf } from '../trouble.js';
 import { Backlog } from './backlog.js';
 import type { Pace } from './pace.js';
 
@@ -30,7 +30,7 @@ const JUMP_MS_MAX = 600_000;
 export interface PollerDeps extends Clocks {
   readonly reader: EndpointReader;
   readonly pace: Pace;
-  found(finding: CommitReading): void;
+  found(commit: CommitReading): void;
   /** @param hasMore - commits below the tip are still to come */
   read(reading: Reading, hasMore: boolean): void;
 }
@@ -49,7 +49,7 @@ export class Poller {
   #advancedMs: number | undefined;
   /** The last recent block. */
   #anchor: { readonly height: bigint; readonly timeMs: number } | undefined;
-  #lack: { readonly problem: Problem; readonly atMs: number } | undefined;
+  #lack: { readonly problem: Trouble; readonly atMs: number } | undefined;
 
   /** @param from - what is known already */
   constructor(from: Reading, deps: PollerDeps) {
@@ -66,7 +66,7 @@ export class Poller {
   }
 
   #newBacklog(readTo: bigint | undefined): Backlog {
-    const lacks = (problem: Problem): void => {
+    const lacks = (problem: Trouble): void => {
       this.#lack = { problem, atMs: this.#deps.clock.nowMs() };
     };
     return new Backlog(this.#deps.reader, { found: (commit) => this.#found(commit), lacks }, readTo);
@@ -80,7 +80,7 @@ export class Poller {
       dueMs = await this.#look();
       this.#failures = 0;
     } catch (error) {
-      dueMs = clock.nowMs() + this.#fail(asEndpointError(error));
+      dueMs = clock.nowMs() + this.#fail(troubleOf(error));
     }
     if (this.#isStopped) return;
     this.#cancelTimer = clock.setTimer(Math.max(0, dueMs - clock.nowMs()), () => void this.#poll());
@@ -117,8 +117,8 @@ export class Poller {
     const nowMs = this.#deps.clock.nowMs();
     if (this.#statusMs !== undefined && (this.#reading.state === 'live' || nowMs - this.#statusMs < STATUS_MS)) return;
     const { height, earliestHeight, isCatchingUp } = await this.#deps.reader.status();
-    if (isCatchingUp) throw new EndpointError('catching-up', `it is catching up, and is at height ${height}`);
-    if (height === 0n) throw new EndpointError('stale', 'it has no block yet', BACK_OFF_MS_MIN * 2);
+    if (isCatchingUp) throw rpcFailed('catching-up', `it is catching up, and is at height ${height}`);
+    if (height === 0n) throw rpcFailed('stale', 'it has no block yet', BACK_OFF_MS_MIN * 2);
     this.#earliest = earliestHeight;
     this.#statusMs = nowMs;
   }
@@ -133,10 +133,7 @@ export class Poller {
     if (anchor === undefined) return;
     const sinceMs = this.#deps.wallMs() - anchor.timeMs;
     if (sinceMs > JUMP_MS_MAX || height <= ceiling(anchor.height, sinceMs, this.#deps.pace.blockMs)) return;
-    throw new EndpointError(
-      'absurd-height',
-      `its height jumped from ${anchor.height} to ${height}, which no chain can`,
-    );
+    throw rpcFailed('absurd-height', `its height jumped from ${anchor.height} to ${height}, which no chain can`);
   }
 
   /** A lower tip comes from a node that lags behind a load balancer. If it lasts, the chain has begun again. */
@@ -165,7 +162,7 @@ export class Poller {
   }
 
   /** @returns the pause before the next poll */
-  #fail({ problem, retryMs }: EndpointError): number {
+  #fail({ retryMs, ...problem }: Trouble): number {
     const { cause } = problem;
     const isState = cause === 'catching-up' || cause === 'other-chain' || cause === 'stale';
     const state: EndpointState = isState ? cause : 'failing';

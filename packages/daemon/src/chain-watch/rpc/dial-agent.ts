@@ -1,20 +1,21 @@
-/** Keeps connections to one endpoint open. Its name is resolved by the address book, never on the thread pool. */
+/** Keeps connections to one URL open, also through an HTTP proxy. Its name is resolved by the address book, never on the thread pool. */
 
-import { Agent } from 'node:http';
+import { Agent, request } from 'node:http';
 import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
+import type { Problem } from '@quorumsign/base';
 import { type DialDeps, type DialFailure, dial } from '@quorumsign/net/dial';
-import { EndpointError } from '../problem.js';
-import { openTunnel } from './proxy.js';
+import { basicAuthorization, type Endpoint } from '@quorumsign/net/http';
+import { rpcFailed } from '../trouble.js';
+import { proxyRefuses } from './response.js';
 
 const SOCKETS_MAX = 8;
 const CONNECT_MS_MAX = 4000;
 /** A refusal costs the other side nothing, and a node that restarts should be seen soon. */
 const REFUSED_RETRY_MS = 1000;
 
-export interface Route {
+interface Route {
   readonly url: URL;
-  readonly caPem: string | undefined;
   readonly proxy: URL | undefined;
 }
 
@@ -22,6 +23,9 @@ export class DialAgent extends Agent {
   readonly #route: Route;
   /** The host that is dialled, which may be the proxy. */
   readonly host: string;
+  /** The path and the headers of each request to the URL. */
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
   readonly #port: number;
   readonly #secureContext: SecureContext | undefined;
   readonly #deps: DialDeps;
@@ -29,14 +33,26 @@ export class DialAgent extends Agent {
   #address: string | undefined;
   #useless: string | undefined;
 
-  constructor(route: Route, deps: DialDeps) {
+  constructor(endpoint: Omit<Endpoint, 'name'>, deps: DialDeps) {
     super({ keepAlive: true, maxSockets: SOCKETS_MAX });
-    const { url, caPem, proxy } = route;
+    const { caPem } = endpoint;
+    const url = new URL(endpoint.url);
+    const proxy = endpoint.proxy === undefined ? undefined : new URL(endpoint.proxy);
     const dialled = proxy ?? url;
     const isSecure = url.protocol === 'https:';
     this.host = hostOf(dialled);
     this.#port = Number(dialled.port || (dialled.protocol === 'https:' ? 443 : 80));
-    this.#route = route;
+    this.#route = { url, proxy };
+    // A proxy forwards plain HTTP itself. Many allow a tunnel only to port 443.
+    const isForwarded = proxy !== undefined && !isSecure;
+    this.path = (isForwarded ? url.origin : '') + url.pathname + url.search;
+    this.headers = {
+      host: url.host,
+      'user-agent': 'quorumsign',
+      ...credentials('authorization', url),
+      ...endpoint.headers,
+      ...(isForwarded && credentials('proxy-authorization', proxy)),
+    };
     // Cosigners require TLS 1.3 of each other. Many proxies before a node offer only 1.2.
     const tls = { minVersion: 'TLSv1.2', ...(caPem === undefined ? {} : { ca: caPem }) } as const;
     this.#secureContext = isSecure ? createSecureContext(tls) : undefined;
@@ -103,6 +119,23 @@ function hostOf({ hostname }: URL): string {
   return hostname.replace(/^\[|\]$/g, '');
 }
 
-function unreachable({ reason, refused }: DialFailure, who: string): EndpointError {
-  return new EndpointError('down', `${who} cannot be reached: ${reason}`, refused ? REFUSED_RETRY_MS : undefined);
+function unreachable({ reason, refused }: DialFailure, who: string): Problem {
+  return rpcFailed('down', `${who} cannot be reached: ${reason}`, refused ? REFUSED_RETRY_MS : undefined);
+}
+
+function credentials(header: string, url: URL): Record<string, string> {
+  return url.username === '' && url.password === '' ? {} : { [header]: basicAuthorization(url) };
+}
+
+/** RFC 9110, section 9.3.6. It resolves when the socket leads to the host of `url`. */
+function openTunnel(socket: Socket, proxy: URL, url: URL): Promise<void> {
+  const host = `${url.hostname}:${url.port || 443}`;
+  const headers = { host, ...credentials('proxy-authorization', proxy) };
+  return new Promise((resolve, reject) => {
+    const sent = request({ createConnection: () => socket, method: 'CONNECT', path: host, headers });
+    const timer = setTimeout(() => sent.destroy(), CONNECT_MS_MAX);
+    sent.on('close', () => clearTimeout(timer)).on('error', reject);
+    sent.on('connect', ({ statusCode = 0 }) => (statusCode === 200 ? resolve() : reject(proxyRefuses(statusCode))));
+    sent.end();
+  });
 }

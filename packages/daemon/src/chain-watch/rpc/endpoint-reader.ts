@@ -1,11 +1,10 @@
-/** The questions that are put to one endpoint about one validator. Every method throws only EndpointError. */
+/** The questions that are put to one endpoint about one validator. Every method throws only Problem `RPC_FAILED`. */
 
 import type { Endpoint } from '@quorumsign/net/http';
-import { EndpointError } from '../problem.js';
 import type { Absence, CommitReading } from '../reading.js';
 import { Recent } from '../recent.js';
+import { rpcFailed, troubleOf } from '../trouble.js';
 import type { ValidatorKeys } from '../validator-keys.js';
-import { askAgain } from './ask-again.js';
 import { commitResult, parseResult, powersResult, precommitsIn, statusResult, validatorsResult } from './results.js';
 import type { RpcClient } from './rpc-client.js';
 import { Turnout } from './turnout.js';
@@ -14,6 +13,7 @@ import { Turnout } from './turnout.js';
 const PAGE_SIZE = 100;
 const PAGES_MAX = 30;
 const SETS_MAX = 8;
+const TRIES_MAX = 4;
 
 export interface NodeStatus {
   readonly height: bigint;
@@ -74,7 +74,7 @@ export class EndpointReader {
     const { chain_id: chainId, height, time, validators_hash: validatorsHash } = signed.header;
     this.#assertChain(chainId);
     if (height === 0n || height !== signed.commit.height || height !== (wanted ?? height))
-      throw new EndpointError('malformed', 'it answers /commit with the commit of another height');
+      throw rpcFailed('malformed', 'it answers /commit with the commit of another height');
     const precommits = precommitsIn(signed.commit, this.#keys);
     const headerMs = Number(time.seconds) * 1000 + time.nanos / 1e6;
     const timeMs = Math.min(headerMs, this.#wallMs());
@@ -131,7 +131,7 @@ export class EndpointReader {
       if (own === 0n || 3n * own < all) return false;
       if (page * PAGE_SIZE >= total) return true;
     }
-    throw new EndpointError('too-large', `its set has more than ${PAGES_MAX * PAGE_SIZE} validators`);
+    throw rpcFailed('too-large', `its set has more than ${PAGES_MAX * PAGE_SIZE} validators`);
   }
 
   async #readMembership(height: bigint): Promise<boolean> {
@@ -146,7 +146,7 @@ export class EndpointReader {
       const isThere = validators.some(({ address }) => byAddress.has(address));
       // A set with a hole would put the validator outside.
       if (!isThere && validators.length < Math.min(PAGE_SIZE, total - (page - 1) * PAGE_SIZE))
-        throw new EndpointError('malformed', 'it answers /validators with a part of a page');
+        throw rpcFailed('malformed', 'it answers /validators with a part of a page');
       if (isThere) this.#page = page;
       return { pages: Math.ceil(total / PAGE_SIZE), isThere };
     };
@@ -155,8 +155,7 @@ export class EndpointReader {
     this.#page = 1;
     const { pages, isThere } = await readPage(first);
     if (isThere) return true;
-    if (pages > PAGES_MAX)
-      throw new EndpointError('too-large', `its set has more than ${PAGES_MAX * PAGE_SIZE} validators`);
+    if (pages > PAGES_MAX) throw rpcFailed('too-large', `its set has more than ${PAGES_MAX * PAGE_SIZE} validators`);
     for (let page = 1; page <= pages; page++) if (page !== first && (await readPage(page)).isThere) return true;
     return false;
   }
@@ -167,6 +166,23 @@ export class EndpointReader {
     const { url, headers } = this.#endpoint;
     const echoes = [url, ...Object.values(headers)].some((secret) => secret.includes(found));
     const other = /^[\w.-]{1,50}$/.test(found) && !echoes ? `another chain, ${found}` : 'another chain';
-    throw new EndpointError('other-chain', `it belongs to ${other}. Give an endpoint of ${chainId}`);
+    throw rpcFailed('other-chain', `it belongs to ${other}. Give an endpoint of ${chainId}`);
   }
+}
+
+/**
+ * Behind a load balancer, the next request may reach a node that has the height which this one lacks.
+ *
+ * @returns the first whole answer, or else the last one
+ */
+async function askAgain<T>(ask: () => Promise<T>, isWhole: (answer: T) => boolean = () => true): Promise<T> {
+  for (let tries = 1; tries < TRIES_MAX; tries++) {
+    try {
+      const answer = await ask();
+      if (isWhole(answer)) return answer;
+    } catch (error) {
+      if (troubleOf(error).cause !== 'no-result') throw error;
+    }
+  }
+  return await ask();
 }

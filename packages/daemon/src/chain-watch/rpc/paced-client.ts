@@ -6,7 +6,7 @@
 
 import type { Clock } from '@quorumsign/base';
 import type { RpcParams } from '../chain-watch.js';
-import { asEndpointError, type EndpointError } from '../problem.js';
+import { mayBeRateLimit, rpcFailed, type Trouble, troubleOf } from '../trouble.js';
 import type { RpcClient } from './rpc-client.js';
 
 const FIRST_GAP_MS = 200;
@@ -30,7 +30,7 @@ export class PacedClient implements RpcClient {
   /** Since the last answer. An endpoint that has never answered gets no second try. */
   #refusals = REFUSALS_MAX;
   #slowedMs = Number.NEGATIVE_INFINITY;
-  #lastRefusal: EndpointError | undefined;
+  #lastRefusal: Trouble | undefined;
 
   constructor(client: RpcClient, clock: Clock) {
     this.#client = client;
@@ -47,10 +47,10 @@ export class PacedClient implements RpcClient {
         this.#refusals = 0;
         this.#gapMs = this.#gapMs < GAP_MS_MIN ? 0 : this.#gapMs * DECAY;
         return result;
-      } catch (thrown) {
-        const error = asEndpointError(thrown);
-        if (!error.mayBeRateLimit) throw error;
-        this.#slowDown(error, sentMs);
+      } catch (error) {
+        const trouble = troubleOf(error);
+        if (!mayBeRateLimit(trouble)) throw error;
+        this.#slowDown(trouble, sentMs);
         if (tries === TRIES_MAX || this.#refusals > REFUSALS_MAX) throw error;
       }
     }
@@ -61,16 +61,17 @@ export class PacedClient implements RpcClient {
     for (const wake of this.#waiting) wake();
   }
 
-  /** @returns the time until the turn. @throws EndpointError if that is too long */
+  /** @returns the time until the turn. @throws Problem `RPC_FAILED` if that is too long */
   #takeTurn(): number {
     const nowMs = this.#clock.nowMs();
     const waitMs = Math.max(0, this.#freeMs - nowMs);
-    if (waitMs > WAIT_MS_MAX && this.#lastRefusal !== undefined) throw this.#lastRefusal.withRetryIn(waitMs);
+    const last = this.#lastRefusal;
+    if (waitMs > WAIT_MS_MAX && last !== undefined) throw rpcFailed(last.cause, last.text, waitMs);
     this.#freeMs = nowMs + waitMs + this.#gapMs;
     return waitMs;
   }
 
-  #slowDown(refusal: EndpointError, sentMs: number): void {
+  #slowDown(refusal: Trouble, sentMs: number): void {
     const nowMs = this.#clock.nowMs();
     // Calls that were on their way together count once.
     if (sentMs > this.#slowedMs) {

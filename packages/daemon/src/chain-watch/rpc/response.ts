@@ -2,8 +2,9 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { gunzipSync } from 'node:zlib';
+import type { Problem } from '@quorumsign/base';
 import { z } from 'zod';
-import { EndpointError } from '../problem.js';
+import { rpcFailed } from '../trouble.js';
 
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 3_600_000;
@@ -17,68 +18,66 @@ const REFUSAL_CHARACTERS_MAX = 1000;
 
 const envelope = z.object({ result: z.unknown().optional(), error: z.object({ code: z.int() }).nullish().catch(null) });
 
-/** @throws EndpointError for a response whose body is not worth reading */
+/** @throws Problem `RPC_FAILED` for a response whose body is not worth reading */
 export function assertStatus(status: number, headers: IncomingHttpHeaders, authorization = ''): void {
   // CometBFT sends its own errors with 500 in some versions.
   if (status === 200 || status === 500) return;
   if (status === 429)
-    throw new EndpointError('rate-limit', 'it limits the rate of requests (HTTP 429)', retryMs(headers['retry-after']));
+    throw rpcFailed('rate-limit', 'it limits the rate of requests (HTTP 429)', retryMs(headers['retry-after']));
   // nginx limits the rate with 503, and most proxies say the same of a node that is down.
   if (status === 503) {
     const text = 'it answers HTTP 503: its node may be down, or it limits the rate of requests';
-    throw new EndpointError('unavailable', text, retryMs(headers['retry-after']));
+    throw rpcFailed('unavailable', text, retryMs(headers['retry-after']));
   }
   if (status >= 300 && status < 400)
-    throw new EndpointError('redirect', `it redirects (HTTP ${status}), which is never followed. Use the final URL`);
+    throw rpcFailed('redirect', `it redirects (HTTP ${status}), which is never followed. Use the final URL`);
   if (status === 401 || status === 403)
-    throw new EndpointError('http-status', `it denies access (HTTP ${status}). ${accessAdvice(authorization)}`);
+    throw rpcFailed('http-status', `it denies access (HTTP ${status}). ${accessAdvice(authorization)}`);
   if (status === 407) throw proxyRefuses(status);
-  if (status > 500) throw new EndpointError('down', `it answers HTTP ${status}: its node may be down`);
-  throw new EndpointError('http-status', `it answers HTTP ${status}. Check that the URL is that of CometBFT's RPC`);
+  if (status > 500) throw rpcFailed('down', `it answers HTTP ${status}: its node may be down`);
+  throw rpcFailed('http-status', `it answers HTTP ${status}. Check that the URL is that of CometBFT's RPC`);
 }
 
-/** @throws EndpointError */
+/** @throws Problem `RPC_FAILED` */
 export function resultOf(method: string, status: number, body: Buffer): unknown {
   if (body.length > VALUES_MAX && countValues(body) > VALUES_MAX)
-    throw new EndpointError('too-large', `its answer is too large: it has more than ${VALUES_MAX} values`);
+    throw rpcFailed('too-large', `its answer is too large: it has more than ${VALUES_MAX} values`);
   const text = body.toString('utf8');
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);
   } catch {
-    if (status !== 200) throw new EndpointError('down', `it answers HTTP ${status}: its node may be down`);
+    if (status !== 200) throw rpcFailed('down', `it answers HTTP ${status}: its node may be down`);
     const what = text.trimStart().startsWith('<') ? 'with HTML, not with JSON' : 'with something that is not JSON';
-    throw new EndpointError('no-json', `it answers ${what}. Check that the URL is that of CometBFT's RPC`);
+    throw rpcFailed('no-json', `it answers ${what}. Check that the URL is that of CometBFT's RPC`);
   }
   const { result, error } = envelope.safeParse(parsed).data ?? {};
   if (!result && (LIMIT_CODES.includes(error?.code ?? 0) || LIMIT_WORDS.test(text.slice(0, REFUSAL_CHARACTERS_MAX))))
-    throw new EndpointError('rate-limit', `it limits the rate of requests (an error inside HTTP ${status})`);
-  if (error) throw new EndpointError('no-result', `it answers /${method} with the error ${error.code}`);
+    throw rpcFailed('rate-limit', `it limits the rate of requests (an error inside HTTP ${status})`);
+  if (error) throw rpcFailed('no-result', `it answers /${method} with the error ${error.code}`);
   if (result === undefined || result === null)
-    throw new EndpointError('no-result', `it answers /${method} with null, or without a result`);
+    throw rpcFailed('no-result', `it answers /${method} with null, or without a result`);
   return result;
 }
 
-/** A few bytes can unpack to gigabytes, so the limit holds for the unpacked size too. @throws EndpointError */
+/** A few bytes can unpack to gigabytes, so the limit holds for the unpacked size too. @throws Problem `RPC_FAILED` */
 export function unpacked(body: Buffer, headers: IncomingHttpHeaders, bytesMax: number): Buffer {
   if (headers['content-encoding']?.toLowerCase() !== 'gzip') return body;
   try {
     // Not on the thread pool, where it could delay the sync of a mark.
     return gunzipSync(body, { maxOutputLength: bytesMax });
   } catch (error) {
-    throw error instanceof RangeError
-      ? tooLarge(bytesMax)
-      : new EndpointError('no-json', 'it answers with broken gzip');
+    throw error instanceof RangeError ? tooLarge(bytesMax) : rpcFailed('no-json', 'it answers with broken gzip');
   }
 }
 
-export function proxyRefuses(status: number): EndpointError {
+export function proxyRefuses(status: number): Problem {
   const next = status === 407 ? 'Check the user and password in proxy' : 'See the log of the proxy';
-  return new EndpointError('down', `its proxy answers HTTP ${status}. ${next}`);
+  return rpcFailed('down', `its proxy answers HTTP ${status}. ${next}`);
 }
 
-export function tooLarge(bytesMax: number): EndpointError {
-  return new EndpointError('too-large', `its answer is too large: it has more than ${bytesMax / 1024 / 1024} MiB`);
+export function tooLarge(bytesMax: number): Problem {
+  return rpcFailed('too-large', `its answer is too large: it has more than ${bytesMax / 1024 / 1024} MiB`);
 }
 
 /** A password may end with a space, so it is sent as it is. But that is the likely cause of a refusal. */

@@ -1,9 +1,9 @@
 /** The results of `/status`, `/commit` and `/validators`, as Tendermint 0.34 to CometBFT 1.0 write them. */
 
-import { encodeVoteSignBytes, ROUND_MAX, SignBytesError, type Timestamp } from '@quorumsign/sign-state';
+import { encodeVoteSignBytes, ROUND_MAX, SignStateError, type Timestamp } from '@quorumsign/sign-state';
 import { z } from 'zod';
-import { EndpointError } from '../problem.js';
 import type { VerifiedPrecommit } from '../reading.js';
+import { rpcFailed } from '../trouble.js';
 import type { ValidatorKeys } from '../validator-keys.js';
 
 const FLAG_COMMIT = 2;
@@ -65,15 +65,15 @@ export const powersResult = validatorsResult.extend({
 
 const ownEntry = z.object({ block_id_flag: z.int(), timestamp, signature: z.string().max(128) });
 
-/** @throws EndpointError `malformed` */
+/** @throws Problem `RPC_FAILED` */
 export function parseResult<T>(schema: z.ZodType<T>, method: string, result: unknown): T {
   const parsed = schema.safeParse(result);
   if (parsed.success) return parsed.data;
   const place = parsed.error.issues[0]?.path.join('.') || 'the result';
-  throw new EndpointError('malformed', `its answer to /${method} is not CometBFT's: ${place} is missing or wrong`);
+  throw rpcFailed('malformed', `its answer to /${method} is not CometBFT's: ${place} is missing or wrong`);
 }
 
-/** @throws EndpointError `forged` if the commit claims a precommit that the key has not signed */
+/** @throws Problem `RPC_FAILED` if the commit claims a precommit that the key has not signed */
 export function precommitsIn(
   { height, round, block_id: block, signatures }: z.output<typeof commitResult>['signed_header']['commit'],
   keys: ValidatorKeys,
@@ -92,17 +92,17 @@ export function precommitsIn(
     const verified = keys.verify(height, { publicKey, signBytes, signature: Buffer.from(signature, 'base64') });
     if (verified !== undefined) return [verified];
     const text = `its commit of height ${height} has a forged signature of this validator. Do not use this endpoint`;
-    throw new EndpointError('forged', text, FORGED_RETRY_MS);
+    throw rpcFailed('forged', text, FORGED_RETRY_MS);
   });
 }
 
-/** @throws EndpointError `malformed` */
+/** @throws Problem `RPC_FAILED` */
 function signBytesOf(vote: Parameters<typeof encodeVoteSignBytes>[0]): Uint8Array {
   try {
     return encodeVoteSignBytes(vote);
   } catch (error) {
-    if (!(error instanceof SignBytesError)) throw error;
-    throw new EndpointError('malformed', `its commit of height ${vote.height} has a precommit that nobody can sign`);
+    if (!(error instanceof SignStateError)) throw error;
+    throw rpcFailed('malformed', `its commit of height ${vote.height} has a precommit that nobody can sign`);
   }
 }
 

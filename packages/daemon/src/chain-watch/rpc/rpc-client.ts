@@ -4,12 +4,12 @@
  */
 
 import { type ClientRequest, type IncomingHttpHeaders, request } from 'node:http';
+import { errnoOf, isProblem, type Problem } from '@quorumsign/base';
 import type { DialDeps } from '@quorumsign/net/dial';
-import { basicAuthorization, type Endpoint } from '@quorumsign/net/http';
+import type { Endpoint } from '@quorumsign/net/http';
 import type { RpcParams } from '../chain-watch.js';
-import { EndpointError } from '../problem.js';
+import { rpcFailed } from '../trouble.js';
 import { DialAgent } from './dial-agent.js';
-import { proxyHeaders } from './proxy.js';
 import { assertStatus, resultOf, tooLarge, unpacked } from './response.js';
 
 export const CALL_MS_MAX = 5000;
@@ -17,7 +17,7 @@ export const CALL_MS_MAX = 5000;
 export const BODY_BYTES_MAX = 2 * 1024 * 1024;
 
 export interface RpcClient {
-  /** @returns the result, which is not null. @throws EndpointError */
+  /** @returns the result, which is not null. @throws Problem `RPC_FAILED` */
   call(method: string, params: RpcParams, bytesMax?: number): Promise<unknown>;
   close(): void;
 }
@@ -30,29 +30,14 @@ interface Response {
 
 export class HttpRpcClient implements RpcClient {
   readonly #agent: DialAgent;
-  readonly #path: string;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #deps: DialDeps;
-  readonly #calls = new Set<(error: EndpointError) => void>();
+  readonly #calls = new Set<(error: Problem) => void>();
   #isClosed = false;
 
-  constructor({ url: text, caPem, headers, proxy: proxyText }: Endpoint, deps: DialDeps) {
-    const url = new URL(text);
-    const user = url.username === '' && url.password === '' ? {} : { authorization: basicAuthorization(url) };
-    const proxy = proxyText === undefined ? undefined : new URL(proxyText);
-    // A proxy forwards plain HTTP itself. Many allow a tunnel only to port 443.
-    const isForwarded = proxy !== undefined && url.protocol === 'http:';
-    this.#agent = new DialAgent({ url, caPem, proxy }, deps);
-    this.#path = (isForwarded ? url.origin : '') + url.pathname + url.search;
-    this.#headers = {
-      host: url.host,
-      'user-agent': 'quorumsign',
-      ...user,
-      ...headers,
-      ...(isForwarded ? proxyHeaders(proxy) : {}),
-      'accept-encoding': 'gzip',
-      'content-type': 'application/json',
-    };
+  constructor(endpoint: Endpoint, deps: DialDeps) {
+    this.#agent = new DialAgent(endpoint, deps);
+    this.#headers = { ...this.#agent.headers, 'accept-encoding': 'gzip', 'content-type': 'application/json' };
     this.#deps = deps;
   }
 
@@ -90,7 +75,7 @@ export class HttpRpcClient implements RpcClient {
       };
       const cancel = this.#deps.clock.setTimer(CALL_MS_MAX, () => fail(this.#late()));
       const send = (mayRepeat: boolean): void => {
-        const own = request({ agent: this.#agent, method: 'POST', path: this.#path, headers: this.#headers });
+        const own = request({ agent: this.#agent, method: 'POST', path: this.#agent.path, headers: this.#headers });
         sent = own;
         own.on('error', (error: NodeJS.ErrnoException) => {
           // The server may close an idle connection just as it is used again.
@@ -126,24 +111,24 @@ export class HttpRpcClient implements RpcClient {
     });
   }
 
-  #late(): EndpointError {
+  #late(): Problem {
     const dns = this.#deps.addressBook.troubleOf(this.#agent.host);
-    return new EndpointError('slow', `it does not answer within ${CALL_MS_MAX / 1000} s${dns ? `: ${dns}` : ''}`);
+    return rpcFailed('slow', `it does not answer within ${CALL_MS_MAX / 1000} s${dns ? `: ${dns}` : ''}`);
   }
 }
 
-function closed(): EndpointError {
-  return new EndpointError('down', 'it was taken out of the configuration');
+function closed(): Problem {
+  return rpcFailed('down', 'it was taken out of the configuration');
 }
 
 /** Only the code of an error is shown. Its message may quote the other side. */
-function translate(error: unknown): EndpointError {
-  if (error instanceof EndpointError) return error;
-  const code = error instanceof Error && 'code' in error ? String(error.code) : 'no code';
+function translate(error: unknown): Problem {
+  if (isProblem(error, 'RPC_FAILED')) return error;
+  const code = errnoOf(error) ?? 'no code';
   if (/CERT|SIGNATURE|ISSUER|INVALID_CA|INVALID_PURPOSE/.test(code))
-    return new EndpointError('tls', `its TLS certificate is not accepted (${code}). For a private CA, set caFile`);
+    return rpcFailed('tls', `its TLS certificate is not accepted (${code}). For a private CA, set caFile`);
   if (/SSL|TLS|EPROTO/.test(code))
-    return new EndpointError('tls', `the TLS handshake fails (${code}). Check whether the URL needs http://`);
-  if (/^HPE_/.test(code)) return new EndpointError('no-json', `it does not speak HTTP (${code}). Check the port`);
-  return new EndpointError('down', `the connection to it broke (${code})`);
+    return rpcFailed('tls', `the TLS handshake fails (${code}). Check whether the URL needs http://`);
+  if (/^HPE_/.test(code)) return rpcFailed('no-json', `it does not speak HTTP (${code}). Check the port`);
+  return rpcFailed('down', `the connection to it broke (${code})`);
 }

@@ -1,25 +1,20 @@
-/** What passes between the thread that signs and the thread that reads. */
+/** What passes between the thread that signs and the thread that reads. It is plain data. */
 
 import type { LogLevel } from '@quorumsign/base';
 import type { SearchStep } from '@quorumsign/net/dial';
-import type { RpcParams, WatchedChain } from '../chain-watch.js';
-import type { News } from '../news.js';
+import type { WatchedChain } from '../chain-watch.js';
+import type { News } from '../views.js';
+import type { Watcher } from '../watcher.js';
 
-export type Call =
-  | { readonly name: 'request'; readonly chainId: string; readonly method: string; readonly params: RpcParams }
-  | { readonly name: 'read-tip'; readonly chainId: string }
-  | { readonly name: 'read-block'; readonly chainId: string; readonly height: bigint }
-  | {
-      readonly name: 'read-commit';
-      readonly chainId: string;
-      readonly endpoint: string;
-      readonly height: bigint | undefined;
-    };
+/** The questions that the reading side answers. None rejects. */
+export type Questions = Pick<Watcher, 'request' | 'readTip' | 'readBlock' | 'readCommit'>;
+
+export type AnswerTo<Name extends keyof Questions> = Awaited<ReturnType<Questions[Name]>>;
 
 export type ToThread =
   | { readonly kind: 'set'; readonly chains: readonly WatchedChain[]; readonly serial: number }
-  | { readonly kind: 'call'; readonly id: number; readonly call: Call }
-  | { readonly kind: 'found'; readonly id: number; readonly finding: SearchStep; readonly trouble: string | undefined };
+  | { readonly kind: 'call'; readonly id: number; readonly name: keyof Questions; readonly args: readonly unknown[] }
+  | { readonly kind: 'found'; readonly id: number; readonly step: SearchStep; readonly trouble: string | undefined };
 
 export type FromThread =
   /** `sentNs` is of `process.hrtime`, which all threads share. */

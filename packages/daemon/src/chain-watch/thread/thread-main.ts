@@ -3,15 +3,15 @@
 import { parentPort } from 'node:worker_threads';
 import { systemClock as clock, type Logger, type LogLevel } from '@quorumsign/base';
 import type { AddressBook, SearchStep } from '@quorumsign/net/dial';
-import type { News } from '../news.js';
 import { HttpRpcClient } from '../rpc/rpc-client.js';
+import type { News } from '../views.js';
 import { Watcher } from '../watcher.js';
-import type { Call, FromThread, ToThread } from './messages.js';
+import type { FromThread, ToThread } from './messages.js';
 
 const port = parentPort;
 if (port === null) throw new Error('expected to run in a thread');
 const post = (message: FromThread): void => port.postMessage(message);
-const searches = new Map<number, (finding: SearchStep, trouble: string | undefined) => void>();
+const searches = new Map<number, (step: SearchStep, trouble: string | undefined) => void>();
 const troubles = new Map<string, string | undefined>();
 let lastId = 0;
 let unsent: News[] = [];
@@ -21,9 +21,9 @@ const addressBook: AddressBook = {
   troubleOf: (host) => troubles.get(host),
   find(host, report) {
     const id = ++lastId;
-    searches.set(id, (finding, trouble) => {
+    searches.set(id, (step, trouble) => {
       troubles.set(host, trouble);
-      report(finding);
+      report(step);
     });
     troubles.set(host, `DNS is slow or does not answer for ${host}`);
     post({ kind: 'find', id, host });
@@ -58,22 +58,11 @@ port.on('message', (message: ToThread) => {
   switch (message.kind) {
     case 'set':
       return watcher.set(message.chains, message.serial);
-    case 'call':
-      return void perform(message.call).then((value) => post({ kind: 'returned', id: message.id, value }));
+    case 'call': {
+      const answer: Promise<unknown> = Reflect.apply(watcher[message.name], watcher, message.args);
+      return void answer.then((value) => post({ kind: 'returned', id: message.id, value }));
+    }
     case 'found':
-      return searches.get(message.id)?.(message.finding, message.trouble);
+      return searches.get(message.id)?.(message.step, message.trouble);
   }
 });
-
-async function perform(call: Call): Promise<unknown> {
-  switch (call.name) {
-    case 'request':
-      return await watcher.request(call.chainId, call.method, call.params);
-    case 'read-tip':
-      return await watcher.readTip(call.chainId);
-    case 'read-block':
-      return await watcher.readBlock(call.chainId, call.height);
-    case 'read-commit':
-      return await watcher.readCommit(call.chainId, call.endpoint, call.height);
-  }
-}

@@ -3,8 +3,8 @@
 import { Worker } from 'node:worker_threads';
 import type { Clock, Logger } from '@quorumsign/base';
 import type { AddressBook } from '@quorumsign/net/dial';
-import type { News } from '../news.js';
-import type { Call, FromThread, ToThread } from './messages.js';
+import type { News } from '../views.js';
+import type { AnswerTo, FromThread, Questions, ToThread } from './messages.js';
 
 /** Holds the largest answer parsed, beside 256 chains. */
 const HEAP_MB_MAX = 256;
@@ -55,19 +55,23 @@ export class WatchThread {
   }
 
   /** @returns undefined if the thread is busy, ends, or does not answer within `msMax` */
-  call<T>(call: Call, msMax: number): Promise<T | undefined> {
+  call<Name extends keyof Questions>(
+    name: Name,
+    args: Parameters<Questions[Name]>,
+    msMax: number,
+  ): Promise<AnswerTo<Name> | undefined> {
     if (this.#isEnded || this.#calls.size >= CALLS_MAX) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const id = ++this.#lastId;
       const end = (value: unknown): void => {
         cancel();
         this.#calls.delete(id);
-        // `perform` in thread-main.ts returns what the call's name says.
-        resolve(value as T | undefined);
+        // The thread has called the method of that name.
+        resolve(value as AnswerTo<Name> | undefined);
       };
       const cancel = this.#deps.clock.setTimer(msMax, () => end(undefined));
       this.#calls.set(id, end);
-      this.tell({ kind: 'call', id, call });
+      this.tell({ kind: 'call', id, name, args });
     });
   }
 
@@ -107,8 +111,8 @@ export class WatchThread {
 
   #find(id: number, host: string): void {
     const { addressBook } = this.#deps;
-    const cancel = addressBook.find(host, (finding) =>
-      this.tell({ kind: 'found', id, finding, trouble: addressBook.troubleOf(host) }),
+    const cancel = addressBook.find(host, (step) =>
+      this.tell({ kind: 'found', id, step, trouble: addressBook.troubleOf(host) }),
     );
     this.#searches.set(id, cancel);
   }

@@ -1,9 +1,7 @@
-/** What the checks of a home are given, and the forms of their results. */
+/** What the checks of a home are given. */
 
-import { messageOf } from '@quorumsign/base';
 import { type BadChain, type Config, type CurrentEpoch, readCurrentEpoch } from '@quorumsign/home';
 import type { DaemonContext } from '../../context.js';
-import type { Found } from '../found.js';
 
 export interface HomeFacts extends Pick<DaemonContext, 'environment'> {
   readonly home: string;
@@ -38,25 +36,4 @@ export function homeFacts(
 /** The check `epoch` reports why there is none. */
 export function knownEpoch(facts: HomeFacts): Promise<CurrentEpoch | undefined> {
   return facts.epoch().catch(() => undefined);
-}
-
-export function failure(error: unknown, chainId?: string): Found {
-  return { severity: 'critical', chainId, cause: messageOf(error), error };
-}
-
-/** For work whose only result is what it throws. */
-export function attempt(work: Promise<unknown>, chainId?: string): Promise<Found[]> {
-  return work.then(
-    () => [],
-    (error: unknown) => [failure(error, chainId)],
-  );
-}
-
-export function warnings(texts: readonly (string | undefined)[]): Found[] {
-  return texts.flatMap((cause) => (cause === undefined ? [] : { severity: 'warning', cause }));
-}
-
-/** `doctor` also shows what is in order. */
-export function fine(cause: string): Found {
-  return { severity: 'note', cause };
 }

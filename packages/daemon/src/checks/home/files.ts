@@ -15,6 +15,7 @@ import {
   readAdmission,
   readEndpoints,
   readNodeIdentity,
+  readReceivers,
   readSwitchRecords,
   safetyMarginWarning,
   splitByKey,
@@ -23,15 +24,13 @@ import {
 } from '@quorumsign/home';
 import { EXPIRY_WARNING_DAYS, loadTlsIdentity } from '@quorumsign/net/pki';
 import { noKeyYet } from '../../status/cluster-view.js';
-import type { HomeCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { attempt, failure, fine, type HomeFacts, knownEpoch, warnings } from './facts.js';
+import { attempt, type Found, failure, fine, type HomeCheck, warnings } from '../check.js';
+import { type HomeFacts, knownEpoch } from './facts.js';
 
 export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'config',
     severity: 'critical',
-    needs: 'home',
     also: ['watch'],
     kind: 'config',
     what: 'quorumsign.yaml',
@@ -41,7 +40,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'retired',
     severity: 'critical',
-    needs: 'home',
     also: [],
     what: 'home',
     next: 'See docs/operation/back-to-one-signer.md',
@@ -50,7 +48,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'epoch',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'keys',
     next: 'See docs/operation/when-it-refuses-to-start.md',
@@ -61,7 +58,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'old-keys',
     severity: 'warning',
-    needs: 'home',
     also: ['config check'],
     what: 'keys',
     next: 'Settle this before the next change of the members',
@@ -70,7 +66,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'key-shares',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'keys',
     next: 'See docs/operation/when-it-refuses-to-start.md',
@@ -79,7 +74,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'home-key',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'keys',
     next: 'See docs/operation/secret-stores.md',
@@ -88,7 +82,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'backup-keys',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'keys',
     next: 'Correct keys.backup in quorumsign.yaml',
@@ -97,7 +90,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'certificate',
     severity: 'critical',
-    needs: 'home',
     also: ['config check', 'watch'],
     kind: 'certificate',
     what: 'certificates',
@@ -107,7 +99,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'rpc-files',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'rpc',
     next: 'Correct the file, or rpc in quorumsign.yaml',
@@ -117,7 +108,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'node-identity',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'node identity',
     next: 'See docs/operation/when-it-refuses-to-start.md',
@@ -126,7 +116,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'store',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'store',
     next: 'See docs/operation/when-it-refuses-to-start.md',
@@ -135,7 +124,6 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'permissions',
     severity: 'warning',
-    needs: 'home',
     also: ['config check'],
     what: 'permissions',
     next: 'Let only the owner write to this home',
@@ -144,16 +132,25 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'redis-files',
     severity: 'warning',
-    needs: 'home',
     also: ['config check'],
     what: 'Redis',
     next: 'See docs/operation/redis.md',
     run: redisFiles,
   },
   {
+    code: 'notify-files',
+    severity: 'warning',
+    also: ['config check'],
+    what: 'notify',
+    next: 'See docs/operation/alerts.md',
+    run: async ({ home, config }) =>
+      (await readReceivers(home, config.notify)).flatMap((each) =>
+        'problem' in each ? { cause: `notify.${each.service}: ${each.problem}` } : [],
+      ),
+  },
+  {
     code: 'safety-margin',
     severity: 'warning',
-    needs: 'home',
     also: ['config check'],
     what: 'threshold',
     next: 'Never copy a home, and never restore a snapshot of its disk',

@@ -15,9 +15,8 @@ import {
   platformProblem,
 } from '@quorumsign/home';
 import { historyWarnings } from '../../history/history-limits.js';
-import type { HomeCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { failure, fine, type HomeFacts, knownEpoch, warnings } from './facts.js';
+import { type Found, failure, fine, type HomeCheck, warnings } from '../check.js';
+import { type HomeFacts, knownEpoch } from './facts.js';
 import { measureSync } from './measurements.js';
 
 /** Each signature waits for a sync, mostly on two machines one after the other. */
@@ -29,7 +28,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'platform',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'platform',
     next: 'See docs/operation/installing.md',
@@ -41,7 +39,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'socket-path',
     severity: 'critical',
-    needs: 'home',
     also: ['config check'],
     what: 'home',
     next: 'Give the home a shorter path',
@@ -54,7 +51,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'disk-sync',
     severity: 'warning',
-    needs: 'home',
     also: [],
     what: 'disk sync',
     next: 'Use a local SSD, and nothing else that writes a lot',
@@ -63,7 +59,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'disk-space',
     severity: 'warning',
-    needs: 'home',
     also: ['watch'],
     kind: 'disk',
     what: 'disk space',
@@ -73,7 +68,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'file-system',
     severity: 'warning',
-    needs: 'home',
     also: ['config check', 'watch'],
     kind: 'disk',
     failsDoctor: true,
@@ -84,7 +78,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'open-files',
     severity: 'warning',
-    needs: 'home',
     also: ['config check'],
     what: 'open files',
     next: 'Raise the limit of the service',
@@ -93,7 +86,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'history',
     severity: 'warning',
-    needs: 'home',
     also: [],
     what: 'history',
     next: 'See docs/operation/why-a-vote-was-missed.md',
@@ -102,7 +94,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'last-backup',
     severity: 'warning',
-    needs: 'home',
     also: [],
     what: 'backup',
     next: 'See docs/operation/backing-up.md',
@@ -111,7 +102,6 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
     code: 'backup-directory',
     severity: 'warning',
-    needs: 'home',
     also: ['config check'],
     what: 'backup',
     next: 'See docs/operation/backing-up.md',

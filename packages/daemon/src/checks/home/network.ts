@@ -6,9 +6,8 @@ import { parseListenAddress } from '@quorumsign/net/http';
 import { parseNodeAddress } from '@quorumsign/privval';
 import type { WatchedChain } from '../../chain-watch/chain-watch.js';
 import { lookOnce } from '../../chain-watch/look-once.js';
-import type { HomeCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { fine, type HomeFacts, knownEpoch } from './facts.js';
+import { type Found, fine, type HomeCheck } from '../check.js';
+import { type HomeFacts, knownEpoch } from './facts.js';
 import { measureConnect } from './measurements.js';
 
 const ROUND_TRIP_MS_FINE = 100;
@@ -17,7 +16,6 @@ export const NETWORK_CHECKS: readonly HomeCheck[] = [
   {
     code: 'round-trip',
     severity: 'warning',
-    needs: 'home',
     also: [],
     next: 'If votes come late, move the cosigners closer together',
     run: async ({ peers }) =>
@@ -31,7 +29,6 @@ export const NETWORK_CHECKS: readonly HomeCheck[] = [
   {
     code: 'connections',
     severity: 'warning',
-    needs: 'home',
     also: [],
     what: 'cluster',
     next: 'Then run quorumsign doctor again',
@@ -40,7 +37,6 @@ export const NETWORK_CHECKS: readonly HomeCheck[] = [
   {
     code: 'rpc-answers',
     severity: 'warning',
-    needs: 'home',
     also: [],
     what: 'rpc',
     next: 'See rpc in quorumsign.yaml',

@@ -1,12 +1,10 @@
 /** Checks the recent blocks of each chain, and the RPC endpoints that show them. */
 
-import { shellWord } from '@quorumsign/home';
-import { BEHIND_MAX } from '../../chain/outrun.js';
-import { endpointWords, keepsUp, RPC_WARNING } from '../../status/on-chain.js';
-import { MISSED_IN_A_ROW_MIN } from '../../status/sight-view.js';
-import type { RunningCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { type ChainFacts, eachChain } from './facts.js';
+import { shellWord } from '@quorumsign/base';
+import { MISSED_IN_A_ROW_MIN } from '../../status/blocks-view.js';
+import { BEHIND_MAX, endpointWords, keepsUp, RPC_WARNING } from '../../status/on-chain.js';
+import { eachChain, type Found, type RunningCheck } from '../check.js';
+import type { ChainFacts } from './facts.js';
 import { PAGED_IN_A_ROW } from './memory.js';
 
 /** A tenth of the 100 blocks that a status has. */
@@ -17,7 +15,6 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
   {
     code: 'outside-set',
     severity: 'warning',
-    needs: 'running',
     state: 'NOT IN SET',
     stops: true,
     next: 'Compare quorumsign keys show with your validator in an explorer',
@@ -30,7 +27,6 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
   {
     code: 'missed-with-others',
     severity: 'warning',
-    needs: 'running',
     kind: 'blocks',
     state: 'SEE BLOCKS',
     hides: ['missing-blocks', 'miss-rate'],
@@ -49,7 +45,6 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
   {
     code: 'missing-blocks',
     severity: 'critical',
-    needs: 'running',
     state: 'NOT IN BLOCKS',
     hides: ['miss-rate'],
     next: EXPLAIN,
@@ -66,7 +61,6 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
   {
     code: 'miss-rate',
     severity: 'warning',
-    needs: 'running',
     state: 'SEE BLOCKS',
     next: EXPLAIN,
     run: eachChain((chain) => {
@@ -79,7 +73,6 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
   {
     code: 'rpc',
     severity: 'warning',
-    needs: 'running',
     kind: RPC_WARNING,
     state: 'RPC TROUBLE',
     next: 'Read the log of that node, and check its address under rpc in quorumsign.yaml',

@@ -1,10 +1,9 @@
 /** Checks whether enough cosigners are there, and whether they agree on their chains. */
 
 import { missingEntries } from '../../status/bad-entries.js';
-import { ailmentWords } from '../../status/sick.js';
-import type { RunningCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { eachChain, type RunningFacts } from './facts.js';
+import { ailmentWords } from '../../status/words.js';
+import { eachChain, type Found, type RunningCheck } from '../check.js';
+import type { RunningFacts } from './facts.js';
 import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 /** Longer than an election, and shorter than a silence needs to show. */
@@ -19,7 +18,6 @@ const CURES: Readonly<Record<string, string>> = {
 export const CANNOT_SIGN: RunningCheck = {
   code: 'cannot-sign',
   severity: 'critical',
-  needs: 'running',
   state: 'CANNOT SIGN',
   hides: ['no-votes', ...LOST_VOTES, ...LOST_NODES, 'cosigner-away'],
   next: 'Read the log of each cosigner',
@@ -30,7 +28,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'cosigner-sick',
     severity: 'warning',
-    needs: 'running',
     hides: ['not-ready'],
     next: 'Look at its machine, and stop no other cosigner meanwhile',
     run: sickMembers,
@@ -38,7 +35,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'not-ready',
     severity: 'warning',
-    needs: 'running',
     stops: true,
     failsDoctor: true,
     next: 'Read its log, and stop no other cosigner meanwhile',
@@ -52,7 +48,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'cosigner-refused',
     severity: 'critical',
-    needs: 'running',
     kind: 'peer',
     next: 'Replace it',
     run: ({ own }) =>
@@ -67,7 +62,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'bad-entry',
     severity: 'critical',
-    needs: 'running',
     kind: 'chain',
     state: 'BAD ENTRY',
     failsDoctor: true,
@@ -84,7 +78,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'entries-differ',
     severity: 'warning',
-    needs: 'running',
     state: 'NO ENTRY',
     next: 'Add it there, or remove it everywhere, and run quorumsign config reload',
     run: entriesDiffer,
@@ -92,7 +85,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'priority',
     severity: 'warning',
-    needs: 'running',
     next: "Only the leader's counts. Give all cosigners the same, and run quorumsign config reload",
     run: eachChain(({ chainId, seen }) => {
       if (new Set(seen.map(({ priority = 'normal' }) => priority)).size <= 1) return undefined;
@@ -103,7 +95,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'reset',
     severity: 'warning',
-    needs: 'running',
     kind: 'reset',
     state: 'RESET DIFFERS',
     next: 'See docs/operation/a-chain-begins-again.md',
@@ -116,7 +107,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'leader',
     severity: 'warning',
-    needs: 'running',
     kind: 'leader',
     next: 'Give all cosigners the same chains',
     run: eachChain(({ core }) => (core?.leaderProblem ? { cause: core.leaderProblem } : undefined)),
@@ -124,7 +114,6 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
     code: 'cosigner-away',
     severity: 'warning',
-    needs: 'running',
     next: 'See whether it runs, and read its log. Stop no other cosigner meanwhile',
     run: ({ own, others }) =>
       own.peers.flatMap(({ name: subject, connected, fenced, lastError }) => {

@@ -1,18 +1,21 @@
 /** What the checks of a running cosigner are given: its status, and what the others last said. */
 
-import type { Other } from '../../cluster/others.js';
 import type { CosignerStatus } from '../../cosigner/cosigner-status.js';
-import { hasUnheardPeer } from '../../health/unheard.js';
-import { FLOOR_ROUND } from '../../status/chain-table.js';
-import { groupBy } from '../../status/names.js';
-import { isServed } from '../../status/node-view.js';
-import { bestSight, hasLiveEndpoint, type OnChain } from '../../status/on-chain.js';
-import type { ConsoleWarning, StatusJson } from '../../status/status.js';
+import type { Other } from '../../peer-questions/others.js';
+import { seenByChain } from '../../status/cluster-view.js';
+import { hasUnheardPeer, isServed } from '../../status/node-view.js';
+import { bestReading, hasLiveEndpoint, highest } from '../../status/on-chain.js';
+import {
+  type ChainJson,
+  FLOOR_ROUND,
+  type OnChain,
+  type Seen,
+  type StatusJson,
+  type WarningJson,
+} from '../../status/status-schema.js';
 import { bestValidator } from '../../status/validator-view.js';
-import type { Found } from '../found.js';
 import { type ChainMemory, Memory } from './memory.js';
 
-type Chain = StatusJson['chains'][number];
 type CoreChain = Pick<CosignerStatus['chains'][number], 'chainId' | 'heightAlarm' | 'resetProblem' | 'leaderProblem'>;
 
 /** What only the process itself knows. */
@@ -20,19 +23,19 @@ export interface Inside {
   readonly chains?: readonly CoreChain[];
   readonly redisProblem?: string | undefined;
   readonly notifyProblems?: readonly Readonly<Record<'cosigner' | 'service' | 'problem', string>>[] | undefined;
-  readonly backupProblems?: readonly ConsoleWarning[];
-  readonly keyProblems?: readonly ConsoleWarning[];
+  readonly backupProblems?: readonly WarningJson[];
+  readonly keyProblems?: readonly WarningJson[];
   readonly oldSharesProblem?: string | undefined;
 }
 
 /** This cosigner's chain, with `onChain` and `validator` of the cosigner that sees best. */
 export interface ChainFacts
   extends Omit<
-    Chain,
+    ChainJson,
     'publicKey' | 'rotation' | 'round' | 'step' | 'resetNumber' | 'priority' | 'proposals' | 'refusals'
   > {
   /** What each cosigner says of it, this one first. */
-  readonly seen: readonly (Chain & { readonly cosigner: string })[];
+  readonly seen: readonly Seen[];
   readonly core: CoreChain | undefined;
   readonly memory: ChainMemory;
   /** `onChain`, while an endpoint shows new blocks. */
@@ -69,13 +72,12 @@ export function runningFacts(
   const others = given.others.filter(({ name }) => connected.includes(name) || own.epoch === 0);
   const reports = [own, ...others.flatMap(({ name, status }) => (status ? { ...status, cosigner: name } : []))];
   const hearsAll = !hasUnheardPeer(reports);
-  const told = reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ cosigner, ...chain })));
-  const byId = groupBy(told, ({ chainId }) => chainId);
+  const byId = seenByChain(reports);
   const cores = new Map(inside.chains?.map((chain) => [chain.chainId, chain]));
   memory.begin(nowMs, new Set(own.chains.map(({ chainId }) => chainId)));
   const chains = own.chains.map((chain): ChainFacts => {
     const seen = byId.get(chain.chainId) ?? [];
-    const [onChain, validator] = [bestSight(seen)?.onChain, bestValidator(seen)];
+    const [onChain, validator] = [bestReading(seen)?.onChain, bestValidator(seen)];
     const signed = highest(seen);
     const endpoints = seen.flatMap((each) => each.onChain?.endpoints ?? []);
     // Spreading the chain would take several times as long, and votes wait meanwhile.
@@ -102,24 +104,4 @@ export function runningFacts(
     };
   });
   return { own, others, chains, inside, memory, nowMs, hearsAll, canSign: reports.some(({ ready }) => ready) };
-}
-
-/** Makes a check of all chains from the check of one. */
-export function eachChain(
-  check: (chain: ChainFacts, facts: RunningFacts) => Found | readonly Found[] | undefined,
-): (facts: RunningFacts) => Found[] {
-  return (facts) => {
-    const all: Found[] = [];
-    for (const chain of facts.chains) {
-      const found = check(chain, facts);
-      if (found === undefined) continue;
-      for (const each of 'cause' in found ? [found] : found) all.push({ chainId: chain.chainId, ...each });
-    }
-    return all;
-  };
-}
-
-/** @returns 0 if none has a height */
-export function highest(all: readonly { readonly height: string | null }[]): bigint {
-  return all.map(({ height }) => BigInt(height ?? 0)).reduce((a, b) => (a > b ? a : b), 0n);
 }

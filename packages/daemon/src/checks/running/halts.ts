@@ -4,16 +4,15 @@
  * it, and only for a limited time.
  */
 
-import type { RunningCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { type ChainFacts, eachChain, type RunningFacts } from './facts.js';
+import { eachChain, type Found, type RunningCheck } from '../check.js';
+import type { ChainFacts, RunningFacts } from './facts.js';
 import { PAGED_IN_A_ROW } from './memory.js';
 import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 /** Most upgrades take minutes, and most chains jail after many hours. */
 export const HALT_MS_MAX = 3_600_000;
 /** A single endpoint may be our own node, which would never show that the chain has gone on. */
-export const UNWITNESSED_MS_MAX = 900_000;
+export const ONE_ENDPOINT_MS_MAX = 900_000;
 const ENDPOINTS_MIN = 2;
 const STANDSTILL = ['near-jail', 'no-votes', ...LOST_VOTES, 'rpc'];
 
@@ -21,7 +20,6 @@ export const HALT_CHECKS: readonly RunningCheck[] = [
   {
     code: 'upgrade-halt',
     severity: 'warning',
-    needs: 'running',
     state: 'UPGRADE',
     stops: true,
     hides: ['chain-halted', 'upgrade-planned', ...STANDSTILL, ...LOST_NODES],
@@ -31,7 +29,6 @@ export const HALT_CHECKS: readonly RunningCheck[] = [
   {
     code: 'chain-halted',
     severity: 'warning',
-    needs: 'running',
     state: 'HALTED',
     stops: true,
     hides: STANDSTILL,
@@ -41,7 +38,6 @@ export const HALT_CHECKS: readonly RunningCheck[] = [
   {
     code: 'upgrade-planned',
     severity: 'note',
-    needs: 'running',
     next: "Have the node's new program ready by then",
     run: eachChain(({ chainId, validator, tip }) => {
       if (!validator?.upgrade || tip > BigInt(validator.upgrade.height)) return undefined;
@@ -60,7 +56,7 @@ function upgradeHalt(chain: ChainFacts, facts: RunningFacts): Found | undefined 
   if (tip >= height + BigInt(PAGED_IN_A_ROW) || !mayWait(chain, facts)) return undefined;
   const endpoints = chain.seen.flatMap((each) => each.onChain?.endpoints ?? []);
   const isAlone = new Set(endpoints.map(({ name }) => name)).size < ENDPOINTS_MIN;
-  if (isAlone && silence && facts.nowMs - silence.sinceMs >= UNWITNESSED_MS_MAX) return undefined;
+  if (isAlone && silence && facts.nowMs - silence.sinceMs >= ONE_ENDPOINT_MS_MAX) return undefined;
   const answers = endpoints.some(({ state }) => state === 'live' || state === 'stale');
   const doubt = answers ? isAlone && 'The only RPC endpoint may be stuck' : 'No RPC endpoint answers';
   return {

@@ -1,12 +1,12 @@
 /** Checks for chains that the cluster, or some of its cosigners, hold back from signing. */
 
-import { shellWord } from '@quorumsign/home';
-import { hasLoneFloor } from '../../status/lone-floor.js';
-import { partStandby } from '../../status/sight-view.js';
-import type { RunningCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { type ChainFacts, eachChain, type RunningFacts } from './facts.js';
-import { endOfPause, LOST_NODES, LOST_VOTES } from './votes.js';
+import { shellWord } from '@quorumsign/base';
+import { partStandby } from '../../status/blocks-view.js';
+import { hasLoneFloor } from '../../status/member-view.js';
+import { eachChain, type Found, type RunningCheck } from '../check.js';
+import { endOfPause } from './diagnosis.js';
+import type { ChainFacts, RunningFacts } from './facts.js';
+import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 const REFUSALS = ['no-votes', ...LOST_VOTES, ...LOST_NODES];
 const NEXT = 'See docs/operation/pausing-and-resuming.md';
@@ -23,7 +23,6 @@ const WORDS: ReadonlyMap<string, string> = new Map([
 export const SECOND_SIGNER: RunningCheck = {
   code: 'second-signer',
   severity: 'critical',
-  needs: 'running',
   state: 'PAUSED',
   hides: REFUSALS,
   next: 'See docs/operation/a-second-signer.md',
@@ -34,7 +33,6 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
   {
     code: 'held',
     severity: 'critical',
-    needs: 'running',
     state: 'PAUSED',
     hides: ['paused', ...REFUSALS],
     next: NEXT,
@@ -47,7 +45,6 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
   {
     code: 'paused',
     severity: 'warning',
-    needs: 'running',
     state: 'PAUSED',
     stops: true,
     failsDoctor: true,
@@ -60,7 +57,6 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
   {
     code: 'part-standby',
     severity: 'warning',
-    needs: 'running',
     state: 'PART STANDBY',
     next: NEXT,
     run: eachChain(({ chainId, seen }) => {
@@ -73,7 +69,6 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
   {
     code: 'lone-floor',
     severity: 'warning',
-    needs: 'running',
     kind: 'floor',
     state: 'FLOOR DIFFERS',
     next: NEXT,

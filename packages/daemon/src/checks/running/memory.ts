@@ -1,6 +1,6 @@
 /** What the checks remember from one status to the next. It reads no clock, and a restart empties it. */
 
-import type { StatusJson } from '../../status/status.js';
+import type { ChainJson } from '../../status/status-schema.js';
 
 /** As in the alert `MissingBlocks`. */
 export const PAGED_IN_A_ROW = 5;
@@ -51,7 +51,7 @@ export class Memory {
     onChain,
     silence,
     pause,
-  }: Pick<StatusJson['chains'][number], 'chainId' | 'validator' | 'onChain' | 'silence' | 'pause'>): ChainMemory {
+  }: Pick<ChainJson, 'chainId' | 'validator' | 'onChain' | 'silence' | 'pause'>): ChainMemory {
     const memory = this.#of(chainId);
     const isCancelled = validator !== undefined && BigInt(validator.height) < BigInt(memory.upgrade?.height ?? 0);
     memory.upgrade = validator?.upgrade ?? (isCancelled ? undefined : memory.upgrade);

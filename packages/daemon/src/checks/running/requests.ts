@@ -1,11 +1,10 @@
 /** Checks for what a validator loses while its votes are signed. */
 
-import { shellWord } from '@quorumsign/home';
+import { shellWord } from '@quorumsign/base';
 import { FAULT_MS } from '../../health/judge-silence.js';
 import { bestProposals } from '../../status/validator-view.js';
-import type { RunningCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { type ChainFacts, eachChain } from './facts.js';
+import { eachChain, type Found, type RunningCheck } from '../check.js';
+import type { ChainFacts } from './facts.js';
 
 /** Every validator loses a round now and then. */
 const LOST_IN_A_ROW_MIN = 3;
@@ -39,7 +38,6 @@ export const REQUEST_CHECKS: readonly RunningCheck[] = [
   {
     code: 'requests-refused',
     severity: 'warning',
-    needs: 'running',
     state: 'REFUSALS',
     failsDoctor: true,
     hides: ['proposals-lost'],
@@ -49,7 +47,6 @@ export const REQUEST_CHECKS: readonly RunningCheck[] = [
   {
     code: 'proposals-lost',
     severity: 'warning',
-    needs: 'running',
     state: 'PROPOSALS LOST',
     next: "Read the node's log at those heights",
     run: eachChain(({ chainId, seen }) => {

@@ -1,7 +1,6 @@
 /** Checks for what costs no vote yet, but will hurt later. */
 
-import type { RunningCheck } from '../check.js';
-import { eachChain } from './facts.js';
+import { eachChain, type RunningCheck } from '../check.js';
 
 /** The checks of certificates and of a chain's pace depend on the clock. */
 const CLOCK_MS_MAX = 5000;
@@ -14,7 +13,6 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
     code: 'busy',
     severity: 'warning',
-    needs: 'running',
     kind: 'busy',
     what: 'CPU',
     next: 'Check whether other programs or a CPU quota keep it waiting. If not, give the chains that matter priority: high. Then use a faster CPU, or move chains to another cluster',
@@ -24,7 +22,6 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
     code: 'next-key',
     severity: 'warning',
-    needs: 'running',
     kind: 'key',
     what: 'keys',
     next: 'See docs/operation/a-new-consensus-key.md',
@@ -33,7 +30,6 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
     code: 'old-shares',
     severity: 'warning',
-    needs: 'running',
     kind: 'key',
     what: 'keys',
     next: 'Fix the cause, and restart it. Then replace its backups, which have them too',
@@ -45,7 +41,6 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
     code: 'clock',
     severity: 'warning',
-    needs: 'running',
     kind: 'clock',
     what: 'clocks',
     next: 'See whether NTP runs on each',
@@ -60,7 +55,6 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
     code: 'nonces',
     severity: 'warning',
-    needs: 'running',
     kind: 'nonces',
     next: 'See whether the other cosigners are connected, and have this chain in quorumsign.yaml too',
     run: eachChain(({ chainId, nonces, address }, { own, memory }) => {
@@ -72,7 +66,6 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
     code: 'backup',
     severity: 'warning',
-    needs: 'running',
     kind: 'backup',
     what: 'backup',
     next: 'See docs/operation/backing-up.md',
@@ -81,11 +74,23 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
     code: 'redis',
     severity: 'warning',
-    needs: 'running',
     kind: 'redis',
     what: 'Redis',
     next: 'Signing goes on; see audit.redis',
     run: ({ inside: { redisProblem } }) =>
       redisProblem === undefined ? [] : [{ cause: `Redis gets no history: ${redisProblem}` }],
+  },
+  {
+    code: 'notify',
+    severity: 'warning',
+    kind: 'notify',
+    what: 'notify',
+    next: 'Fix that, and run quorumsign notify test. Signing goes on',
+    run: ({ inside }) =>
+      (inside.notifyProblems ?? []).map(({ cosigner, service, problem }) => ({
+        subject: `notify.${service}`,
+        cause: `${cosigner} cannot use notify.${service}`,
+        detail: problem,
+      })),
   },
 ];

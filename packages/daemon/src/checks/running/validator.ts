@@ -1,11 +1,11 @@
 /** Checks what the modules of a Cosmos SDK chain say of the validator, and adds why it came to that. */
 
-import { ageInWords, timeInWords } from '../../status/time-words.js';
-import type { RunningCheck } from '../check.js';
-import type { Found } from '../found.js';
-import { type ChainFacts, eachChain, type RunningFacts } from './facts.js';
+import { ageInWords, timeInWords } from '../../status/words.js';
+import { eachChain, type Found, type RunningCheck } from '../check.js';
+import { diagnoseNow } from './diagnosis.js';
+import type { ChainFacts, RunningFacts } from './facts.js';
 import { PAGED_IN_A_ROW } from './memory.js';
-import { knownFault, LOST_NODES, LOST_VOTES } from './votes.js';
+import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 /** Jail is near within this time, or when half of the allowed misses are used up. */
 const NEAR_MS = 600_000;
@@ -14,7 +14,6 @@ const SILENCE = ['held', 'no-votes', ...LOST_VOTES, ...LOST_NODES];
 export const TOMBSTONED: RunningCheck = {
   code: 'tombstoned',
   severity: 'critical',
-  needs: 'running',
   state: 'TOMBSTONED',
   hides: ['second-signer', ...SILENCE, 'outside-set'],
   next: 'Confirm it in an explorer, and stop every other signer that has this key. Only a new validator with a new key can vote again',
@@ -31,7 +30,6 @@ export const STANDING_CHECKS: readonly RunningCheck[] = [
   {
     code: 'jailed',
     severity: 'critical',
-    needs: 'running',
     state: 'JAILED',
     hides: [...SILENCE, 'outside-set'],
     next: "When the node has caught up, send tx slashing unjail with the chain's own program",
@@ -40,7 +38,6 @@ export const STANDING_CHECKS: readonly RunningCheck[] = [
   {
     code: 'near-jail',
     severity: 'critical',
-    needs: 'running',
     state: 'NEAR JAIL',
     hides: SILENCE,
     next: 'Run quorumsign explain HEIGHT for a missed height',
@@ -49,7 +46,6 @@ export const STANDING_CHECKS: readonly RunningCheck[] = [
   {
     code: 'inactive',
     severity: 'warning',
-    needs: 'running',
     state: 'INACTIVE',
     stops: true,
     hides: ['no-votes', 'outside-set'],
@@ -70,12 +66,12 @@ function jailed(chain: ChainFacts, facts: RunningFacts): Found | undefined {
       ? 'it is not known from when unjailing works'
       : `unjailing works ${Date.parse(until) <= facts.nowMs ? 'now' : `from ${timeInWords(until)}`}`;
   const cause = `JAILED on ${chain.chainId}: ${when}`;
-  const fault = knownFault(chain, facts);
+  const known = diagnoseNow(chain, facts);
   // The node of a jailed validator asks for nothing, so a refusal is an old one.
-  if (fault === undefined || fault.code === 'not-asked' || fault.code === 'refused') return { cause };
+  if (known === undefined || known.code === 'not-asked' || known.code === 'refused') return { cause };
   return {
-    cause: `${cause}, but ${fault.words}`,
-    next: `${fault.next}. Only then send tx slashing unjail with the chain's own program`,
+    cause: `${cause}, but ${known.words}`,
+    next: `${known.next}. Only then send tx slashing unjail with the chain's own program`,
   };
 }
 
@@ -91,14 +87,14 @@ function nearJail(chain: ChainFacts, facts: RunningFacts): Found | undefined {
   const isOutage = onChain.missedInARow >= (chain.silence ? 1 : PAGED_IN_A_ROW);
   const isNear = left <= missed || (untilJailMs <= NEAR_MS && isOutage);
   if (!isNear) return undefined;
-  const fault = knownFault(chain, facts);
-  // The reason is a label of the alert. If it changed when the fault ends, that would be a new page.
-  memory.jailReason = before ?? fault?.code;
+  const known = diagnoseNow(chain, facts);
+  // The reason is a label of the alert. If it changed when the cause ends, that would be a new page.
+  memory.jailReason = before ?? known?.code;
   return {
     reason: memory.jailReason ?? 'unknown',
-    cause: `NEAR JAIL on ${chainId}, in as little as ${ageInWords(untilJailMs)}: ${fault?.words ?? 'the cause is not known'}`,
+    cause: `NEAR JAIL on ${chainId}, in as little as ${ageInWords(untilJailMs)}: ${known?.words ?? 'the cause is not known'}`,
     detail: `It has missed ${missed} blocks, and can miss ${left} more${chain.silence ? `. ${chain.silence.text}` : ''}`,
-    ...(fault === undefined ? {} : { next: fault.next }),
+    ...(known === undefined ? {} : { next: known.next }),
   };
 }
 

@@ -68,6 +68,7 @@ function refresher(
         cosigner: {
           epochStatus: () => cluster.core(name).status(),
           authoriseChange: async (change) => cluster.authorise(change, [name]),
+          assertNoKeyAside: async () => {},
           withdrawFromChange: async () => void cluster.input(name, (core) => core.withdrawFromChange(() => {})),
         },
         propose: () => {

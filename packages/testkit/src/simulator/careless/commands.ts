@@ -34,7 +34,7 @@ export interface Flags {
   /** 0: `--never-signed`. */
   readonly floor?: bigint | undefined;
   readonly replaces?: bigint | undefined;
-  /** The state file itself shows that it is of another key, chain or life. */
+  /** The state file itself shows that it is of another key, chain or reset number. */
   readonly isForeign?: boolean;
 }
 

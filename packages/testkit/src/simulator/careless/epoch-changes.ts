@@ -82,7 +82,7 @@ export function* recover({ stage, fleet, ledger, judge }: Scene, from: 'stores' 
     restored: [],
     copies: [],
     olderShares: false,
-    beganAgain: ledger.life > 0 ? [CHAIN] : [],
+    beganAgain: ledger.resetNumber > 0 ? [CHAIN] : [],
   };
   const homes = fleet.hosts.map(({ site, entry }) =>
     knowledgeOf({ ...site.contents(), standBy: entry?.standBy ? [CHAIN] : [] }, deps),

@@ -3,7 +3,7 @@
  * signer together. The cluster has voted as soon as all shares of a session have left.
  */
 
-import { type CoreRecord, LivesRecord, RECORD_LIVES, RECORD_MARK } from '@quorumsign/core';
+import { type CoreRecord, LivesRecord, RECORD_MARK, RECORD_RESETS } from '@quorumsign/core';
 import { compareHrs, decodeMarkRecord, type Hrs } from '@quorumsign/sign-state';
 import { readSignBytes } from '../read-sign-bytes.js';
 import type { WorldEvent } from '../world-events.js';
@@ -21,7 +21,7 @@ interface Session {
 }
 
 interface Disk {
-  readonly life: number;
+  readonly resetNumber: number;
   mark?: Hrs;
   /** The highest height of a share that has left. */
   shared: bigint;
@@ -38,7 +38,7 @@ export class Judge {
   readonly #stage: Stage;
   readonly #sessions = new Map<string, Session>();
   readonly #byNonce = new Map<string, Session>();
-  /** By height, in the chain's current life. Nodes ask for one step of each height. */
+  /** By height, under the chain's current reset number. Nodes ask for one step of each height. */
   readonly #votes = new Map<
     bigint,
     { readonly content: string; readonly by: string; readonly excuse: Excuse | undefined; readonly atMs: number }
@@ -113,9 +113,9 @@ export class Judge {
   #stored(cosigner: string, records: readonly CoreRecord[]): void {
     for (const { type, payload } of records) {
       const disk = this.#disk(cosigner);
-      const lives = type === RECORD_LIVES ? LivesRecord.decode(payload) : undefined;
-      if (lives?.chainId === CHAIN && lives.life !== disk.life)
-        this.#disks.set(cosigner, { life: lives.life, shared: 0n });
+      const resets = type === RECORD_RESETS ? LivesRecord.decode(payload) : undefined;
+      if (resets?.chainId === CHAIN && resets.life !== disk.resetNumber)
+        this.#disks.set(cosigner, { resetNumber: resets.life, shared: 0n });
       const mark = type === RECORD_MARK ? decodeMarkRecord(payload) : undefined;
       if (mark?.chainId !== CHAIN) continue;
       const from = disk.mark !== undefined && compareHrs(mark, disk.mark) < 0 ? disk.mark.height : undefined;
@@ -126,7 +126,7 @@ export class Judge {
   }
 
   #disk(cosigner: string): Disk {
-    const disk = this.#disks.get(cosigner) ?? { life: 0, shared: 0n };
+    const disk = this.#disks.get(cosigner) ?? { resetNumber: 0, shared: 0n };
     this.#disks.set(cosigner, disk);
     return disk;
   }

@@ -25,19 +25,19 @@ export interface Block {
 }
 
 export class Ledger {
-  /** The committed blocks of this life. */
+  /** The committed blocks of this reset number. */
   blocks: Block[] = [];
   /** The block that the validators vote on. */
   open: Block;
-  life = 0;
+  resetNumber = 0;
   key: WholeKey;
   next: { readonly key: WholeKey; readonly fromHeight: bigint } | undefined;
   outside: 'stopped' | 'running' | 'stolen' = 'stopped';
   /** The outside signer signs only above this height. */
   outsideMark = 0n;
-  /** Every state that the outside signer has had, also in earlier lives. */
+  /** Every state that the outside signer has had, also under earlier reset numbers. */
   readonly states: Vote[] = [];
-  /** Its last vote of this life. */
+  /** Its last vote of this reset number. */
   lastOutside: Vote | undefined;
   /** Votes of the cluster that its snapshots lack. */
   readonly #forgotten = new Set<Vote>();
@@ -68,7 +68,7 @@ export class Ledger {
   }
 
   beginAgain(): void {
-    this.life++;
+    this.resetNumber++;
     this.blocks = [];
     this.open = { height: 1n, timeMs: this.#stage.wallMs };
     this.outsideMark = 0n;

@@ -114,7 +114,7 @@ export function* oldFile(scene: Scene, entries: readonly Entry[] = scene.fleet.e
 /** Whether every look at the endpoints shows a vote of the outside signer above all that the cluster knows. */
 function isReturnRefuted({ stage, ledger, fleet }: Scene, { floor = 0n }: Entry): boolean {
   // A schedule is shorter than the minute after a reset in which a vote may be of the old chain.
-  if (ledger.life > 0) return false;
+  if (ledger.resetNumber > 0) return false;
   // The member with the endpoints may get its entry last. `refutations.ts` judges that.
   if (fleet.hosts.some(({ rpc }) => !rpc.isConfigured)) return false;
   const known = [floor, ...storedHeights(fleet.hosts)];

@@ -1,6 +1,6 @@
 /**
  * Takes the excuse from a false claim when the cluster could have known better: a member's live endpoint
- * has a foreign vote that refutes the claim, and the members had time to talk. It does not matter whether they read it.
+ * has a second signer's vote that refutes the claim, and the members had time to talk. It does not matter whether they read it.
  */
 
 import type { Excuse } from './excuses.js';
@@ -23,7 +23,7 @@ export class Refutations {
   readonly #stage: Stage;
   readonly #floors = new Set<{ readonly height: bigint; readonly atMs: number }>();
   #shown: { readonly member: string; readonly vote: Vote; readonly atMs: number }[] = [];
-  /** By member: the highest foreign vote that its endpoints have now, however old, and since when. */
+  /** By member: the highest vote of a second signer that its endpoints have now, however old, and since when. */
   readonly #had = new Map<string, { readonly vote: Vote; readonly atMs: number }>();
   /** The cluster's shares, oldest first. */
   #shares: { readonly height: bigint; readonly atMs: number }[] = [];
@@ -49,7 +49,7 @@ export class Refutations {
     else if (vote !== this.#had.get(member)?.vote) this.#had.set(member, { vote, atMs: this.#stage.wallMs });
   }
 
-  /** @param vote - a foreign one in the newest blocks. It counts against a vote at any height */
+  /** @param vote - a second signer's, in the newest blocks. It counts against a vote at any height */
   shown(member: string, vote: Vote): void {
     this.#shown.push({ member, vote, atMs: this.#stage.wallMs });
   }

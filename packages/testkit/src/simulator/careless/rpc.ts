@@ -93,7 +93,7 @@ export class Rpc {
   }
 
   #testify(core: EpochedCore): void {
-    core.witnessed(CHAIN, { readings: this.#readings, blockMs: BLOCK_MS, coverage: this.lookBack.coverage });
+    core.heightsSeen(CHAIN, { readings: this.#readings, blockMs: BLOCK_MS, coverage: this.lookBack.coverage });
   }
 
   #readCommit(core: EpochedCore, height: bigint | undefined): CommitShown {

@@ -66,10 +66,10 @@ export function* reset(scene: Scene): Script {
 /** After the recovery, the old files and the last reset's playbook come again. */
 export function* disaster(scene: Scene): Script {
   const { stage, fleet, ledger, nodes } = scene;
-  const from = ledger.life === 0 && stage.random.chance(0.5) ? 'old-backups' : 'stores';
+  const from = ledger.resetNumber === 0 && stage.random.chance(0.5) ? 'old-backups' : 'stores';
   nodes.areAway = true;
   yield* recover(scene, from);
-  if (ledger.life > 0 && stage.slips('reset-repeated', 0.7))
+  if (ledger.resetNumber > 0 && stage.slips('reset-repeated', 0.7))
     for (const host of fleet.hosts) yield* resetStore(scene, host);
   yield* oldFile(scene);
   yield* fleet.heal();
@@ -88,10 +88,10 @@ function* resetStore({ stage, ledger }: Scene, host: Host, mistake?: 'checked' |
   const isMistake = mistake !== undefined;
   let isDone = false;
   host.stop();
-  const life = isMistake ? ledger.life + 1 : ledger.life;
+  const resetNumber = isMistake ? ledger.resetNumber + 1 : ledger.resetNumber;
   const { floor: configuredFloor, standBy } = host.entry ?? {};
-  const claim = { chainId: CHAIN, floor: undefined, configuredFloor, standBy, life, nowMs: host.wallMs };
-  stage.say(`reset number ${life} on ${host.name}`);
+  const claim = { chainId: CHAIN, floor: undefined, configuredFloor, standBy, resetNumber, nowMs: host.wallMs };
+  stage.say(`reset number ${resetNumber} on ${host.name}`);
   host.site.disk?.open((disk) => {
     if (disk instanceof Error) throw disk;
     const [known, shown] = [foldRecords(disk.records), mistake === 'unchecked' ? undefined : host.rpc.recentVotes()];

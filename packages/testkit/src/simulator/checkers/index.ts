@@ -27,7 +27,7 @@ import { OneMessagePerTerm } from './one-message-per-term.js';
 import { QuickWhenHealed } from './quick-when-healed.js';
 import { RaftTrace } from './raft-trace.js';
 import { RefusalsDue } from './refusals-due.js';
-import { ResetLives } from './reset-lives.js';
+import { ResetRules } from './reset-rules.js';
 import { SecondSigners } from './second-signers.js';
 import { ShareToLeader } from './share-to-leader.js';
 
@@ -47,7 +47,7 @@ export function createCheckers(plan: Plan, verify: VerifySignature): Checker[] {
       for (const checker of checkers) checker.finish?.(nowMs);
     },
   };
-  return [new ResetLives(plan, verify), ofOtherChains];
+  return [new ResetRules(plan, verify), ofOtherChains];
 }
 
 function checkersOfChains(plan: Plan, verify: VerifySignature): Checker[] {

@@ -68,7 +68,7 @@ export class SteadyNode {
     const missed = this.#inTime.delete(height) ? missedBefore : [...missedBefore, height];
     for (const name of missed === missedBefore ? [] : members)
       this.#world.process(name)?.operate(
-        (core) => void core.witnessed(chains[0] ?? '', { readings: [], blockMs, missed }),
+        (core) => void core.heightsSeen(chains[0] ?? '', { readings: [], blockMs, missed }),
         () => {},
       );
     this.#world.queue.after(blockMs, () => this.#showBlock(height + 1n, missed));

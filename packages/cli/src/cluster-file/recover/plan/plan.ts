@@ -4,10 +4,10 @@ import type { HomeKnowledge, RecoveryDeps } from '@quorumsign/core';
 import { releaseOf, serviceOf, type Wanted } from '../../file/schema.js';
 import type { Seen } from '../../plan/types.js';
 import { leftToOperator } from './afterwards.js';
+import { withBackedUpRecords } from './backed-up-records.js';
 import { forecastOf } from './forecast.js';
 import { BY_HAND, emptyMachines, isPretended, keptHomes, machineProblems } from './machines.js';
 import { chooseBackups } from './restores.js';
-import { withTestimony } from './testimony.js';
 import type { Findings, Flags, RecoverPlan, Survey } from './types.js';
 
 /** @throws Problem `USAGE` for a malformed flag */
@@ -37,7 +37,7 @@ export function planRecover(survey: Survey, deps: RecoveryDeps): RecoverPlan {
     ),
   );
   const telling = [...kept.flatMap(({ name }) => told.get(name) ?? []), ...restores].map(({ knowledge }) => knowledge);
-  const flags = withTestimony(survey, flagsFor(survey.flags, attendees), telling, found);
+  const flags = withBackedUpRecords(survey, flagsFor(survey.flags, attendees), telling, found);
   const needed = Math.min(wanted.threshold, ...epochs.map(({ threshold }) => threshold));
   const isEnough = attendees.length >= needed;
   if (!isEnough)

@@ -1,6 +1,6 @@
 /** What the plan of `recover --file` takes, and what it gives. */
 
-import type { ChainStanding } from '@quorumsign/core';
+import type { KnownRecord } from '@quorumsign/core';
 import type { BackedUpHome, Told } from '@quorumsign/daemon/apply';
 import type { AnswerFlags, Config } from '@quorumsign/home';
 import type { Wanted } from '../../file/schema.js';
@@ -23,13 +23,13 @@ export interface Backup extends BackedUpHome {
 }
 
 /** One of the newest backups of a member, or what an earlier one knows beyond those. */
-export interface Testimony {
+export interface BackedUpRecords {
   readonly cosigner: string;
   readonly file: string;
   /** As in its name. */
   readonly content: string;
   /** Undefined: it could not be opened. */
-  readonly standings: readonly ChainStanding[] | undefined;
+  readonly knownRecords: readonly KnownRecord[] | undefined;
 }
 
 /** All that was read before the question. */
@@ -41,7 +41,7 @@ export interface Survey {
   readonly told: ReadonlyMap<string, Told>;
   /** At most one for each cosigner. */
   readonly backups: readonly Backup[];
-  readonly testimonies: readonly Testimony[];
+  readonly backedUpRecords: readonly BackedUpRecords[];
   /** The highest in the name of any backup. */
   readonly newestEpoch: number;
   /** What the endpoints show to this computer. They are asked only if no machine can ask them. */

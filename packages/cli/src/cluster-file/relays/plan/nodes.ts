@@ -3,7 +3,7 @@
  * until the relay's own machine names its id, or `remove.relays` names the relay.
  */
 
-import type { CosignerEntry, Settings, Wanted } from '../../file/schema.js';
+import type { CosignerEntry, Described, Settings } from '../../file/schema.js';
 
 type Chain = Settings['chains'][number];
 export type NodeEntry = NonNullable<Chain['nodes']>[number];
@@ -14,13 +14,18 @@ export function pinOf({ address = '' }: NodeEntry): { readonly id: string; reado
 }
 
 /** An entry has no name if it was made by hand, by Helm, or for release 0.3.0. So the address counts first. */
-export function relayOf({ relays = [] }: Wanted, node: NodeEntry): string | undefined {
+export function relayOf({ relays = [] }: Described, node: NodeEntry): string | undefined {
   const pin = pinOf(node);
   return relays.find(({ chains }) => chains.some(({ address }) => address === pin?.address))?.name ?? node.relay;
 }
 
 /** @param chain - as the file has it for this cosigner. @param present - as the cosigner has it */
-export function withRelays(wanted: Wanted, cosigner: CosignerEntry, chain: Chain, present: Chain | undefined): Chain {
+export function withRelays(
+  wanted: Described,
+  cosigner: CosignerEntry,
+  chain: Chain,
+  present: Chain | undefined,
+): Chain {
   const { relays = [], relayIds, remove } = wanted;
   const stays = (node: NodeEntry): boolean => {
     const name = relayOf(wanted, node) ?? '';

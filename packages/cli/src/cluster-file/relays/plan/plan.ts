@@ -13,9 +13,8 @@ import { isSame } from '../../plan/settings.js';
 import type { Plan, PlanOptions, Seen, Step } from '../../plan/types.js';
 import { changeText, configNow, needsRestart } from './config.js';
 import { FUTURE_ID, portsOf } from './entry.js';
-import { memberProblems } from './members.js';
 import { pinOf, relayOf } from './nodes.js';
-import { fileProblems, machineProblems, nodesOf } from './problems.js';
+import { fileProblems, machineProblems, memberProblems, nodesOf } from './problems.js';
 import type { SeenRelay, Situation } from './types.js';
 
 export function planWithRelays(situation: Situation, options: PlanOptions): Plan {

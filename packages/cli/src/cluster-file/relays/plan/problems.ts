@@ -1,11 +1,11 @@
 /** What refuses a file, and what only leaves one relay as it is. */
 
-import { relayConfigSchema } from '@quorumsign/relay/config';
-import { isOlder, OLDEST_RELEASE } from '../../file/releases.js';
-import { releaseOf } from '../../file/schema.js';
+import { relayConfigSchema, witnessesOf } from '@quorumsign/relay/config';
+import { isOlder, OLDEST_RELEASE, releaseOf } from '../../file/schema.js';
 import { installProblems, SYSTEMD_MIN } from '../../plan/fitness.js';
+import { isLinked } from '../../plan/quorum.js';
 import { isSame } from '../../plan/settings.js';
-import type { Seen } from '../../plan/types.js';
+import type { Seen, Step } from '../../plan/types.js';
 import { configNow } from './config.js';
 import { servedBy } from './entry.js';
 import { type NodeEntry, pinOf, relayOf } from './nodes.js';
@@ -80,4 +80,44 @@ function isOfAnotherCluster({ observed: { seen }, relays }: Situation, { id, con
   const ids = [...relays.cosignerIds.values()];
   const isPinned = id !== undefined && seen.some((machine) => nodesOf(machine).some((node) => pinOf(node)?.id === id));
   return !isPinned && !config.cosigners.some((each) => ids.includes(each.id));
+}
+
+/**
+ * A relay that this run cannot update admits no newcomer, so each member that leaves is one less that it
+ * knows. The cosigners' own links show who is known. A dead member serves no relay anyway, so its
+ * replacement is never refused.
+ *
+ * @param updated - the relays that get their steps in this run
+ */
+export function* memberProblems(
+  { wanted, observed: { seen } }: Situation,
+  updated: readonly SeenRelay[],
+  steps: readonly Step[],
+): Generator<string> {
+  const change = steps.find((step) => step.kind === 'approve')?.change;
+  if (change === undefined) return;
+  const { from, add, renew, remove, known } = change;
+  // A change that is half approved has to end.
+  if (known !== undefined && seen.some(({ underWay }) => underWay?.id === known.id)) return;
+  const living = remove.filter((name) => seen.some(({ status }) => isLinked(status, name))).join(', ');
+  if (living === '') return;
+  const needed = witnessesOf({ members: from.members.length, threshold: from.threshold });
+  const nodes = seen.flatMap((machine) => nodesOf(machine));
+  for (const { name: relay } of wanted.relays ?? []) {
+    const pins = nodes.flatMap((node) => (relayOf(wanted, node) === relay && node.address) || []);
+    if (pins.length === 0 || updated.some(({ entry }) => entry.name === relay)) continue;
+    const { length } = wanted.cosigners.filter(({ name }) => {
+      const status = seen.find((each) => each.name === name)?.status;
+      // With --only, each operator sees a part of the cluster, and must still be able to approve.
+      return status === undefined ? ![...add, ...renew].includes(name) : hasReached(status, pins);
+    });
+    if (length < needed)
+      yield `This run cannot update the relay ${relay}. Without ${living} it is known to admit ${length} of the members, and it needs ${needed} to start. Keep ${living} in the file until a run has updated the relay. If the relay is lost, take its entry out and name it in remove.relays. If ${living} must go now, stop it first`;
+  }
+}
+
+/** Since its own start. */
+function hasReached({ chains }: NonNullable<Seen['status']>, pins: readonly string[]): boolean {
+  const links = chains.flatMap(({ nodes = [] }) => nodes).filter(({ address }) => pins.includes(address));
+  return links.some(({ relay }) => relay !== undefined);
 }

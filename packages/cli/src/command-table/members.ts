@@ -1,0 +1,63 @@
+/** The rows of `quorumsign members …`. */
+
+import { argument, flag, list, passphraseFile, required, text } from './fields.js';
+import { command, operation } from './row.js';
+
+export const MEMBERS_ROWS = [
+  command({ name: 'members', about: 'the cosigners: who is in, and how that changes' }),
+  operation({
+    name: 'members show',
+    about: 'who is in, and how far a change is',
+    handler: async () => (await import('../commands/members/change.js')).membersShow,
+    where: 'one',
+    onlyReads: true,
+  }),
+  operation({
+    name: 'members change',
+    about: 'propose other members or another threshold; nothing begins',
+    input: {
+      remove: list('name', 'this cosigner leaves for good; repeatable'),
+      add: list(
+        'name=host:port',
+        'a new cosigner, and where the others dial it; not the name of a former member; repeatable',
+      ),
+      renew: list('name', 'this cosigner has lost its disk, and gets a new home; repeatable'),
+      threshold: text('t', 'cosigners needed for a signature; default as it is'),
+      out: text('file', 'for quorumsign members admit; needed with --add and --renew; - prints it', { sentAs: '-' }),
+    },
+    handler: async () => (await import('../commands/members/change.js')).membersChange,
+    leftToApply: { first: 'Edit the cosigners in the file. A lost disk needs no edit' },
+  }),
+  command({
+    name: 'members admit',
+    about: 'make the homes of new cosigners, where the CA is',
+    input: {
+      file: argument('written by quorumsign members change --out'),
+      sha256: required('hex', 'of the file, as members change printed it'),
+      ca: text('dir', "directory of the cluster's CA", { default: 'ca' }),
+      out: text('dir', 'where the homes are written', { default: 'new' }),
+      helm: text('dir', 'writes values and Secrets for the Helm chart there, instead of homes'),
+      http: list('host:port', 'health, metrics, status; or NAME=HOST:PORT; default as where the change was proposed'),
+      homeKey: list('name=file', 'from keys init; once for each new cosigner'),
+      passphraseFile: passphraseFile('instead: one passphrase for all'),
+      plaintextShares: flag('stores their shares in the clear'),
+    },
+    handler: async () => (await import('../commands/members/admit.js')).membersAdmit,
+  }),
+  operation({
+    name: 'members apply',
+    about: 'have this cosigner take part in a change, and show how far it is',
+    input: {
+      change: argument('beginning of its id, or its file', { isSentAsText: true }),
+      detach: flag('do not wait until it is over', { sentAs: true }),
+    },
+    handler: async () => (await import('../commands/members/change.js')).membersApply,
+    leftToApply: { first: 'Get the file with the new members' },
+  }),
+  operation({
+    name: 'members withdraw',
+    about: 'have this cosigner give the change up',
+    handler: async () => (await import('../commands/members/change.js')).membersWithdraw,
+    where: 'each',
+  }),
+] as const;

@@ -1,0 +1,74 @@
+/** `cluster init`, `cluster plan`, `cluster apply`, and `may-stop` with the cluster's file. */
+
+import { resolve } from 'node:path';
+import { EXIT_FAILED, EXIT_OK, EXIT_SAFETY, type ExitCode, usageError } from '@quorumsign/base';
+import type { CommandAnswer } from '../../answer.js';
+import { applyFile, type PlanRequest, planFile } from '../../cluster-file/apply/apply.js';
+import { clusterContext } from '../../cluster-file/context.js';
+import { initFile } from '../../cluster-file/file/init.js';
+import { readStatuses } from '../../cluster-file/operations/statuses.js';
+import { isComplete, planJson, planText } from '../../cluster-file/plan/text.js';
+import type { Plan } from '../../cluster-file/plan/types.js';
+import type { OnFile } from '../../command-table/row.js';
+import type { Input } from '../../command-table/table.js';
+import type { CommandContext, GlobalOptions } from '../../context.js';
+import { VERSION } from '../../version.js';
+import { confirmYes } from '../confirm.js';
+import { type MayStopFlags, stopAnswer } from '../may-stop.js';
+
+export async function clusterInit(
+  flags: Input<'cluster init'>,
+  _options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  const { file, sudo, sshConfig } = flags;
+  const from = [
+    ...flags.ssh.map((ssh) => ({ name: ssh, ssh, ...(sudo && { sudo }) })),
+    ...flags.local.map((home) => ({ name: home, local: true as const, home: resolve(home) })),
+    ...flags.pod.map((text) => {
+      const [, namespace, name] = /^(\w[\w-]*)\/(\w[\w-]*)$/.exec(text) ?? [];
+      if (!namespace || !name) throw usageError('--pod takes a namespace and a cosigner, such as signer/alpha');
+      return { name, kubectl: { namespace } };
+    }),
+  ];
+  await initFile(clusterContext(context), { file, version: VERSION, from, sshConfig });
+  const text = `Wrote ${file}. ${from.length === 0 ? 'Edit' : 'Read'} it, and then run quorumsign cluster apply`;
+  return { json: { file }, text };
+}
+
+export async function clusterPlan(
+  flags: PlanRequest,
+  _options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  const found = await planFile(clusterContext(context), flags);
+  return { json: planJson(found), text: planText(found), exitCode: exitCodeOf(found) };
+}
+
+export async function clusterApply(
+  flags: PlanRequest,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  const cluster = clusterContext(context, options);
+  const approve = async (found: Plan): Promise<void> => {
+    cluster.tell(`The plan:\n${planText(found)}\n`);
+    if (!options.yes) await confirmYes('Take these steps?', 'these steps were not taken', context);
+  };
+  const done = await applyFile(cluster, { ...flags, approve });
+  return { json: planJson(done), text: planText({ ...done, steps: [] }), exitCode: exitCodeOf(done) };
+}
+
+export async function mayStopInCluster(
+  { name, json, file, only }: MayStopFlags & OnFile,
+  _options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  if (name === undefined) throw usageError('with --file, name the cosigner: quorumsign may-stop NAME -f FILE');
+  return stopAnswer(name, await readStatuses(clusterContext(context), { file, only }, name), json);
+}
+
+function exitCodeOf(found: Plan): ExitCode {
+  if (found.refusals.length > 0) return EXIT_SAFETY;
+  return isComplete(found) ? EXIT_OK : EXIT_FAILED;
+}

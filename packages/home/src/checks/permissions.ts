@@ -1,0 +1,90 @@
+/** Who may read and write the files of a home. */
+
+import { existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { isProblem, messageOf, usageError } from '@quorumsign/base';
+import { isFileOpenToOthers } from '@quorumsign/net/pki';
+import { homePaths } from '../home-paths.js';
+
+/**
+ * Root must not write in the home of a cosigner that runs as another user. The cosigner
+ * could not read the new files. And by a link in the home, that user could lead root to any file of
+ * the machine.
+ *
+ * Any other user may write there: in Kubernetes, the home belongs to root, and the cosigner writes
+ * by its group.
+ *
+ * @throws Problem `USAGE` if this is root, and the home belongs to somebody else
+ */
+export async function assertNotRootIn(home: string): Promise<void> {
+  if (process.getuid?.() !== 0 || !existsSync(home)) return;
+  const { uid } = await stat(home);
+  if (uid === 0) return;
+  throw usageError(
+    `this runs as root, but ${home} belongs to user ${uid}; nothing was changed. Run it as that user: sudo -u '#${uid}' quorumsign …, or in its container`,
+  );
+}
+
+/**
+ * Checks whether users other than the owner may write to the home folder or to quorumsign.yaml. In
+ * such a folder, they could replace its files. A start does not refuse this, because volumes are
+ * sometimes mounted in this way. But the operator should know it.
+ *
+ * @returns warnings, in words; none on Windows, which has no such modes
+ */
+export async function writableWarnings(home: string): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const path of [home, homePaths(home).config]) {
+    const stats = await stat(path);
+    if (!(await isFileOpenToOthers(path, stats, 'public'))) continue;
+    const found = `0${(stats.mode & 0o777).toString(8)}`;
+    warnings.push(
+      `${path}: its mode is ${found}; anyone but its owner who can write here can redirect this cosigner; run: chmod go-w '${path}'`,
+    );
+  }
+  return warnings;
+}
+
+interface OpenFile {
+  readonly file: string;
+  readonly mode: string;
+}
+
+/**
+ * Merges errors about secrets that others can read into one message for each folder. Such errors
+ * usually come together, after a copy that lost the modes.
+ *
+ * @returns the messages, in order and without repetition
+ */
+export function messagesOf(errors: readonly unknown[]): string[] {
+  const folders = new Map<string, OpenFile[]>();
+  for (const open of errors.map(openFileOf)) {
+    if (open === undefined) continue;
+    const folder = dirname(open.file);
+    const files = folders.get(folder) ?? [];
+    if (!files.some(({ file }) => file === open.file)) files.push(open);
+    folders.set(folder, files);
+  }
+  const messages = errors.map((error) => {
+    const file = openFileOf(error)?.file;
+    const folder = file === undefined ? '' : dirname(file);
+    const files = folders.get(folder) ?? [];
+    if (files.length > 1) return describeFolder(folder, files);
+    return messageOf(error);
+  });
+  return [...new Set(messages)];
+}
+
+/** Only files count. An error about a folder itself is not merged. */
+function openFileOf(error: unknown): OpenFile | undefined {
+  if (!isProblem(error, 'KEY_FILE_PERMISSIONS', 'KEY_PERMISSIONS')) return undefined;
+  const { place, mode } = error.facts;
+  return place === undefined || mode === undefined ? undefined : { file: place, mode };
+}
+
+function describeFolder(folder: string, files: readonly OpenFile[]): string {
+  const found = files.map(({ file, mode }) => `${basename(file)} ${mode}`).join(', ');
+  const paths = files.map(({ file }) => `'${file}'`).join(' ');
+  return `KEY_FILE_PERMISSIONS: ${folder}: its secrets are open to other users (${found}); run: chmod 600 ${paths}`;
+}
