@@ -88,7 +88,7 @@ export class Step {
   /**
    * Repeats until no work is left in this step.
    *
-   * @throws impossible for a step that does not end
+   * @throws Error for a step that does not end
    */
   #settle(): Closed {
     const { log, requests, batches } = this.#components;

@@ -92,7 +92,7 @@ export class ChainHeights {
     return new Map([...this.#open.keys(), ...this.#estimates.keys()].map((chainId) => [chainId, this.of(chainId)]));
   }
 
-  /** The height budget of a chain. @throws impossible if there is none */
+  /** The height budget of a chain. @throws Error if there is none */
   of(chainId: string): HeightBudget {
     const budget = this.#estimates.get(chainId)?.budget(this.#deps.wallMs() - this.nowMs()) ?? this.#open.get(chainId);
     if (budget === undefined) throw impossible(`nothing is known of the height of ${chainId}`);
