@@ -786,10 +786,10 @@ export const MUTANTS = [
     tests: ['packages/daemon/test/check-removal.test.ts'],
   },
   {
-    rule: 'no key is lost: the only key in the validator set is not removed',
+    rule: 'no key is lost: a key in the validator set is not removed',
     file: 'packages/daemon/src/rotation/check-removal.ts',
-    from: 'has.old !== has.next',
-    to: 'has.old !== has.next && false',
+    from: 'if (witness !== undefined) {',
+    to: 'if (witness !== undefined && false) {',
     tests: ['packages/daemon/test/check-removal.test.ts'],
   },
   {

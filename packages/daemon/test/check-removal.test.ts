@@ -41,7 +41,7 @@ it.each<[string, Partial<Removal>, SetAnswer[], RegExp]>([
   ['current endpoints that differ', NEXT, [set('old', 12n), set('next')], /^refused/],
   ['a lagging endpoint beside a current one', {}, [lagging('old'), set('next', 50n)], /^allowed.*lagging/],
   ['a chain that has halted after the rotation', STOPPED, [lagging('next')], /^allowed/],
-  ['both keys in the set', {}, [set('old next')], /^allowed.*no more votes/],
+  ['both keys in the set', {}, [set('old next')], /^refused.*beside the other one.*--even-if-active/],
   ['neither key in the set', {}, [set('')], /^allowed $/],
   ['neither key in an old set', {}, [lagging('')], /^refused/],
   ['no answer', {}, [DOWN], /^refused.*no answer.*--even-if-active AA$/],

@@ -63,11 +63,12 @@ export function checkRemoval(removal: Removal): RemovalVerdict {
     ),
   ];
   if (evenIfActive !== undefined) return { warnings };
-  const alone = active.find(({ has }) => has.old !== has.next);
-  if (alone !== undefined) {
-    const back = `To sign with it, run quorumsign keys switch --height ${key === 'old' ? 'auto' : 'now'} on a running cosigner`;
+  const [witness] = active;
+  if (witness !== undefined) {
+    const back = `and not the other one. To sign with it, run quorumsign keys switch --height ${key === 'old' ? 'auto' : 'now'} on a running cosigner`;
+    const other = witness.has.old && witness.has.next ? 'beside the other one. Wait until it has left' : back;
     return {
-      problem: `${alone.endpoint} has this key in the validator set of height ${alone.height}, and not the other one. ${back}. If that endpoint is wrong, or you give up this validator, add ${flag}`,
+      problem: `${witness.endpoint} has this key in the validator set of height ${witness.height}, ${other}. If that endpoint is wrong, or you give up this validator, add ${flag}`,
     };
   }
   // A chain does not go back to its old key, so old news of the next one is good enough. A signature
