@@ -11,29 +11,14 @@ import type { CommandContext } from './context.js';
  */
 const NEVER_LOST: readonly string[] = ['key', 'state', 'floor', 'reset-number'];
 
-const HIGHEST = 'Give only the one with the highest height';
-const ONE = 'This command takes one';
-/**
- * Scripts override other flags on purpose. But a lost floor or reset number could make the validator sign twice, and a key that is
- * passed over could be destroyed in the belief that it was split.
- */
-const NEVER_TWICE: Readonly<Record<string, string>> = {
-  floor: HIGHEST,
-  state: HIGHEST,
-  key: ONE,
-  address: ONE,
-  height: ONE,
-  'reset-number': ONE,
-};
-
-export function addFields(command: Command, fields: Fields, warn: (text: string) => void): void {
+export function addFields(command: Command, fields: Fields): void {
   for (const [key, field] of Object.entries(fields)) {
     if (field.isArgument) command.addArgument(argumentOf(key, field));
     // Commander gives a noun its flags, also when they are typed after the verb.
     else if (!command.parent?.options.some((each) => each.name() === dashed(key))) {
       const option = optionOf(key, field);
       command.addOption(option);
-      if (field.kind === 'text') watchRepeats(command, option, warn);
+      if (field.kind === 'text') refuseRepeats(command, option);
     }
   }
 }
@@ -67,8 +52,8 @@ export function refuseUnreadVariables(command: Command, environment: CommandCont
 }
 
 /** Operators type `--chain-id` by habit. So every command takes it in place of its argument `<chain-id>`, or of `--chain`. */
-export function addChainIdFlag(command: Command, { chainId, chain }: Fields, warn: (text: string) => void): void {
-  const add = (about: string): void => addFields(command, { chainId: { kind: 'text', word: 'id', about } }, warn);
+export function addChainIdFlag(command: Command, { chainId, chain }: Fields): void {
+  const add = (about: string): void => addFields(command, { chainId: { kind: 'text', word: 'id', about } });
   if (chainId?.isArgument) {
     command.registeredArguments[0]?.argOptional();
     add('the chain, in place of the argument');
@@ -103,14 +88,16 @@ function variableOf(option: Option): string {
   return `QUORUMSIGN_${option.name().replaceAll('-', '_').toUpperCase()}`;
 }
 
-/** Commander keeps the last of two values without a word. No message repeats a value, which may be a secret. */
-function watchRepeats(command: Command, option: Option, warn: (text: string) => void): void {
+/**
+ * Commander keeps the last of two values without a word. A lost floor could make the validator sign twice, and a key that is
+ * passed over could be destroyed in the belief that it was split. The message has no value, which may be a secret.
+ */
+function refuseRepeats(command: Command, option: Option): void {
   const values = new Set<unknown>();
   command.on(`option:${option.name()}`, (value: unknown) => {
-    if (values.has(value) || values.add(value).size !== 2) return;
-    const advice = NEVER_TWICE[option.name()];
-    if (advice !== undefined) throw usageError(`${option.long} is given twice. ${advice}`);
-    warn(`${option.long} is given more than once, and only its last value counts`);
+    if (values.add(value).size === 1) return;
+    const advice = ['floor', 'state'].includes(option.name()) ? 'only the one with the highest height' : 'one';
+    throw usageError(`${option.long} is given twice. Give ${advice}`);
   });
 }
 

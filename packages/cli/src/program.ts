@@ -12,7 +12,7 @@ import { type CommandAnswer, nextStepLines, printAnswer } from './answer.js';
 import { dashed, type Fields, flag, text, type Values, withDefaults } from './command-table/fields.js';
 import { DEFAULT_FILE, fieldsOf, ONLY, type Row } from './command-table/row.js';
 import { TABLE } from './command-table/table.js';
-import { type CommandContext, type GlobalOptions, warnOn, withoutControls } from './context.js';
+import { type CommandContext, type GlobalOptions, withoutControls } from './context.js';
 import { exitCodeOf } from './errors.js';
 import { addChainIdFlag, addFields, readFields, refuseUnreadVariables } from './flags.js';
 import { VERSION } from './version.js';
@@ -39,7 +39,6 @@ export async function run(args: readonly string[], context: CommandContext): Pro
 
 /** The whole tree of commands. `end` gets the exit code of a command that has not thrown. */
 export function build(context: CommandContext, end: (code: ExitCode) => void): Command {
-  const warn = warnOn(context);
   // Commander passes these settings on to each command below.
   const program = new Command('quorumsign')
     .description('Threshold remote signer for Tendermint and CometBFT validators')
@@ -52,7 +51,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       writeErr: (words) => context.stderr.write(words),
     })
     .hook('preAction', (_program, command) => refuseUnreadVariables(command, context.environment));
-  addFields(program, globalFields(context), warn);
+  addFields(program, globalFields(context));
   const commands = new Map<string, Command>();
   for (const row of TABLE) {
     const [first = '', second] = row.name.split(' ');
@@ -63,9 +62,9 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       .description(row.about)
       .showHelpAfterError(`see quorumsign ${row.name} --help`);
     commands.set(row.name, command);
-    addFields(command, fieldsOf(row), warn);
-    addChainIdFlag(command, fieldsOf(row), warn);
-    addFields(command, fileFields(row), warn);
+    addFields(command, fieldsOf(row));
+    addChainIdFlag(command, fieldsOf(row));
+    addFields(command, fileFields(row));
     if (row.handler !== undefined) command.action(async () => end(await runRow(row, command, context)));
   }
   return program;

@@ -35,7 +35,7 @@ async function list(...entries: string[]): Promise<string[]> {
 }
 
 it('no repeated flag loses a value silently, and no floor is lost at all', async () => {
-  expect((await quorumsign('version', '-o', 'json', '-o', 'text')).err).toContain('--output is given more than once');
+  expect(await quorumsign('version', '-o', 'json', '-o', 'text')).toMatchObject({ code: 2, out: '' });
   expect((await quorumsign('version', '-o', 'json', '-o', 'json')).err).toBe('');
   expect(await quorumsign('resume', 'one', '--floor', '900', '--floor', '5')).toMatchObject({
     code: 2,
@@ -48,6 +48,8 @@ it.each([
   ['keys remove', '--address'],
   ['keys switch', '--height'],
   ['state reset', '--reset-number'],
+  ['keys export', '--out'],
+  ['store init', '--home'],
 ])('%s refuses %s twice, so that no value is passed over', async (command, flag) => {
   expect(await quorumsign(...command.split(' '), flag, '1', flag, '2')).toMatchObject({
     code: 2,

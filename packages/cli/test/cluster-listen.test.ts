@@ -172,7 +172,7 @@ describe('cluster create --listen', () => {
     [
       'one-way with an authority of nodes',
       APART,
-      [...LISTEN, ...MUTUAL, '--tls', 'one-way'],
+      [...LISTEN, ...MUTUAL.with(1, 'one-way')],
       /takes no --tls-client-ca/,
     ],
     [

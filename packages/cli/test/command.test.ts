@@ -5,6 +5,7 @@ import { Problem } from '@quorumsign/base';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseConfig, run } from '../src/index.js';
 import { testContext } from './context.js';
+import { overridden } from './flags.js';
 import { KEY } from './validator-key.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-cli-'));
@@ -19,7 +20,7 @@ const THREE = ['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `$
 async function create(...args: string[]) {
   const out = join(folder, `cluster-${count++}`);
   const used = context();
-  const code = await run([...CREATE, ...THREE, '--out', out, ...args], used);
+  const code = await run(overridden([...CREATE, ...THREE, '--out', out], args, '--threshold'), used);
   return { out, code, used };
 }
 

@@ -10,6 +10,7 @@ import { importPublicKey } from '@quorumsign/privval';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
+import { overridden } from './flags.js';
 import { ADDRESS, CHAIN, horcrux, OTHER_PUB_KEY, writeHorcruxHome } from './horcrux-homes.js';
 import { makeOnce } from './make-once.js';
 
@@ -26,7 +27,17 @@ const original = join(made, 'original');
 let context: TestContext = testContext(made);
 const quorumsign = (...args: string[]) => run(args, context);
 const publish = (home: string, out: string, ...more: string[]) =>
-  quorumsign('keys', 'import', '--from', 'horcrux', home, '--chain-id', CHAIN, '--public', '--out', out, ...more);
+  quorumsign(
+    'keys',
+    'import',
+    '--from',
+    'horcrux',
+    home,
+    '--public',
+    '--out',
+    out,
+    ...overridden(['--chain-id', CHAIN], more, '--chain-id'),
+  );
 const create = (shards: readonly string[], out: string, ...more: string[]) =>
   quorumsign(
     ...['cluster', 'create', '--chain-id', CHAIN, '--threshold', '2', ...COSIGNERS, '--out', out],

@@ -1,13 +1,15 @@
 /** Each cosigner has a secret of its own, and no command that deals shares needs one. */
 
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listShares, readHomeKey } from '@quorumsign/home/keystore';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { unlockShare } from '../../home/src/keystore/home-key.js';
+import { run } from '../src/program.js';
 import { checked } from './checksum.js';
+import { testContext } from './context.js';
 import { freePort } from './ports.js';
 import { ALL, RunningCluster } from './running-cluster.js';
 
@@ -87,6 +89,18 @@ it('one passphrase for all still works, with a warning', async () => {
   );
   expect(code).toBe(0);
   expect(err).toContain('warning: every cosigner needs this one passphrase');
+});
+
+it('one passphrase for all has to be typed: no variable, credential or prompt gives it', async () => {
+  await mkdir(path('credentials'));
+  await writeFile(path('credentials', 'passphrase'), 'of a service\n');
+  const environment = { QUORUMSIGN_PASSPHRASE_FILE: path('pass'), CREDENTIALS_DIRECTORY: path('credentials') };
+  vi.stubEnv('QUORUMSIGN_PASSPHRASE_FILE', path('pass'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const context = testContext(undefined, { environment, promptSecret: async () => 'at the prompt' });
+  expect(await run([...create, '--out', path('untyped')], context)).toBe(2);
+  expect(context.err).toContain('Each cosigner needs a secret of its own');
+  expect(existsSync(path('untyped'))).toBe(false);
 });
 
 it('keys init replaces no file', async () => {

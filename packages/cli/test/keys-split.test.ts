@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
+import { overridden } from './flags.js';
 import { makeOnce } from './make-once.js';
 import { runProgram } from './program.js';
 import { KEY } from './validator-key.js';
@@ -32,7 +33,13 @@ const quorumsign = (...args: string[]) => run(args, context);
 const home = () => join(directory, 'cluster', 'alpha');
 const out = () => join(directory, 'shares');
 const generate = (...more: string[]) =>
-  quorumsign('keys', 'generate', '--home', home(), '--chain-id', 'two', '--out', out(), ...more);
+  quorumsign(
+    'keys',
+    'generate',
+    '--home',
+    home(),
+    ...overridden(['--chain-id', 'two', '--out', out()], more, '--chain-id', '--out'),
+  );
 
 describe('keys generate', () => {
   it('writes a share for every cosigner, and prints the entry for quorumsign.yaml', async () => {

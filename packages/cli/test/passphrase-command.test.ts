@@ -72,13 +72,23 @@ describe('a start', () => {
 
 it('the other commands use it, unless they are given a file', async () => {
   const lab = await labWith(['/bin/echo', SECRET]);
-  const { cluster, path } = lab;
+  const { cluster } = lab;
   expect(await cluster.must('alpha', 'backup', 'verify', await lab.backUp())).toContain('The backup is good');
-  await writeFile(path('new'), 'another secret\n');
-  await cluster.must('alpha', 'keys', 'rotate-passphrase', '--new-passphrase-file', path('new'));
-  expect((await cluster.command('alpha', 'keys', 'show', '--home-key')).err).toContain('KEY_FILE_LOCKED');
-  const given = await cluster.command('alpha', 'keys', 'show', '--home-key', '--passphrase-file', path('new'));
+  const given = await cluster.command('alpha', 'keys', 'show', '--home-key', ...lab.pass);
   expect(given).toMatchObject({ code: 0, err: expect.stringContaining('keys.passphraseCommand is not run') });
+});
+
+it('a home gets no new passphrase that its next start would not find', async () => {
+  const lab = await labWith(['/bin/echo', SECRET]);
+  const { cluster, path } = lab;
+  await writeFile(path('new'), 'another secret\n');
+  const rotate = ['keys', 'rotate-passphrase', ...lab.pass, '--new-passphrase-file', path('new')];
+  const early = await cluster.command('alpha', ...rotate);
+  expect(early).toMatchObject({ code: 1, err: expect.stringContaining('does not print the new passphrase') });
+  const homeKey = await cluster.must('alpha', 'keys', 'show', '--home-key');
+  await setCommand(lab, ['/bin/echo', 'another secret']);
+  await cluster.must('alpha', ...rotate);
+  expect(await cluster.must('alpha', 'keys', 'show', '--home-key')).toBe(homeKey);
 });
 
 it('a backup never runs its command, and never restores it', async () => {

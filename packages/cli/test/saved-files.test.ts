@@ -7,6 +7,7 @@ import { findPassphrase, loadConfig, openHorcruxHome, parseConfig, parseDuration
 import { importValidatorState } from '@quorumsign/home/keystore';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { testContext } from './context.js';
+import { overridden } from './flags.js';
 import { RunningCluster } from './running-cluster.js';
 
 const SAVED: Record<string, (text: string) => Buffer> = {
@@ -106,7 +107,7 @@ it.each([
   ['--chain-id', 'hub\u200b-4', '"hub\\u200b-4"'],
   ['--cluster', 'one\nimage: other', '"one\\nimage: other"'],
 ])('%s %j is refused', async (flag, name, shown) => {
-  const { code, err } = await create('--chain-id', 'x', flag, name, '--plaintext-shares');
+  const { code, err } = await create(...overridden(['--chain-id', 'x'], [flag, name], flag), '--plaintext-shares');
   expect([code, err]).toEqual([2, expect.stringContaining(`${flag}: ${shown} has an invisible character`)]);
 });
 

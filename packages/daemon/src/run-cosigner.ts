@@ -7,6 +7,7 @@ import { isProblem } from '@quorumsign/base';
 import {
   assertNotRetired,
   assertNotRootIn,
+  closeToOthers,
   copyFirstShares,
   copyMountedFiles,
   loadUsableConfig,
@@ -57,6 +58,7 @@ async function prepare(
   await assertNotRootIn(home);
   if (from !== undefined) await copyMountedFiles(from, home);
   const { config: listed, bad, text: configText } = await loadUsableConfig(home);
+  await closeToOthers(home);
   const { cluster, cosigner: name } = listed;
   const level = options.logLevel ?? listed.log.level;
   const logger = createLogger(

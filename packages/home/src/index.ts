@@ -31,7 +31,7 @@ export {
 export { checkCertificates, checkChainFiles, checkNodeTls } from './checks/connections.js';
 export { assertPlaceForHomes, assertPlaceForStore, fileSystemFault } from './checks/file-system.js';
 export { checkPorts, checkSocketPath, openFilesWarnings, platformProblem } from './checks/machine.js';
-export { assertNotRootIn, messagesOf, writableWarnings } from './checks/permissions.js';
+export { assertNotRootIn, closeToOthers, messagesOf, writableWarnings } from './checks/permissions.js';
 export { checkChain, checkListedHomeKey, countSharesWithoutBackup } from './checks/shares.js';
 export { dialProblem, isSameSocket, isWildcardHost, peerListenOf } from './config/addresses.js';
 export { assertHome } from './config/assert-home.js';
@@ -136,7 +136,7 @@ export { planProposalFile, writeProposalFile } from './members/proposal-file.js'
 export { filesWithClearKeys, recipientOfClearKey, sealClearKey } from './migrate/clear-offline-keys.js';
 export { migrateHome } from './migrate/home-key.js';
 export { finishReplacing } from './migrate/replacing-marker.js';
-export { tildeWarnings } from './migrate/tilde-directory.js';
+export { keysUnderTilde } from './migrate/tilde-directory.js';
 export { findMountedShares } from './mounted/files.js';
 export {
   beginMountedHome,

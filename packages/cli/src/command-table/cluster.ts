@@ -1,10 +1,15 @@
 /** The rows of `quorumsign cluster …`. */
 
-import { argument, flag, list, passphraseFile, text } from './fields.js';
+import { argument, flag, list, text } from './fields.js';
 import { command, DEFAULT_FILE, ONLY } from './row.js';
 
 const FILE = text('file', 'the file of the cluster', { short: 'f', default: DEFAULT_FILE });
-const PLAN = { file: FILE, only: ONLY, renewCertificates: flag('also those that last for more than 60 days') };
+const PLAN = {
+  file: FILE,
+  only: ONLY,
+  renew: list('name', 'this member is empty, and nobody else can have its old disk; repeatable'),
+  renewCertificates: flag('also those that last for more than 60 days'),
+};
 
 export const CLUSTER_ROWS = [
   command({ name: 'cluster', about: 'make a cluster, and run it from one file' }),
@@ -42,7 +47,7 @@ export const CLUSTER_ROWS = [
       floor: text('height', 'nothing at or below is ever signed'),
       neverSigned: flag('the key has never signed anything'),
       homeKey: list('name=file', 'from keys init; once for each cosigner'),
-      passphraseFile: passphraseFile('instead: one passphrase for all'),
+      passphraseFile: text('file', 'instead: one passphrase for all'),
       plaintextShares: flag('stores the shares in the clear'),
       out: text('dir', 'where the homes are written', { default: 'cluster' }),
       helm: text('dir', 'writes values and Secrets for the Helm chart there, instead of homes'),

@@ -51,6 +51,10 @@ async function chooseLocks<Key extends PublicKey>(
 ): Promise<ShareLocks<Key>> {
   const { homeKey: given = [] } = flags;
   if (given.length === 0) {
+    if (!isOfHomes && names.length > 1 && !flags.plaintextShares && flags.passphraseFile === undefined)
+      throw usageError(
+        `Each cosigner needs a secret of its own. Give --home-key ${form}. For a trial, --passphrase-file FILE locks all homes alike, and --plaintext-shares none`,
+      );
     const passphrase = await passphraseForShares(flags, context, { isOfHomes }, `. Safest is --home-key ${form}`);
     if (passphrase !== undefined && names.length > 1)
       context.stderr.write(

@@ -516,7 +516,12 @@ describe('a cluster that runs', () => {
   });
 
   it('an emptied machine, and all machines emptied or swapped for new ones while the key file is still there', async () => {
-    const done = await lab.apply();
+    for (const renew of [[], ['alpha']])
+      expect(await lab.apply({ renew })).toMatchObject({
+        steps: [],
+        later: expect.arrayContaining([expect.stringContaining('add --renew=beta')]),
+      });
+    const done = await lab.apply({ renew: ['beta'] });
     expect(done).toMatchObject(DONE);
     expect(planText(done)).toContain('renew beta');
     await vi.waitFor(async () => expect((await chainOf('beta', 'main-1')).height).toBe('60'), PATIENCE);

@@ -27,6 +27,7 @@ export class BadDay {
   readonly #server = createServer((socket) => socket.destroy());
   readonly #first: readonly CosignerEntry[];
   readonly #machines = new Set<string>();
+  readonly #renew: string[] = [];
   readonly #gone = new Set<string>();
   readonly #failed = new Set<string>();
   /** The keys that must keep t shares. */
@@ -110,7 +111,7 @@ export class BadDay {
     const obeyed: string[] = [];
     for (let run = 0; run < RUNS_MAX; run++) {
       const said = await this.lab
-        .apply()
+        .apply({ renew: this.#renew })
         .then(
           ({ refusals, later, away }) =>
             [...refusals, ...later, ...away.map(({ name }) => `${name} is away`)].join('\n'),
@@ -140,6 +141,7 @@ export class BadDay {
       [/(\w+) has approved another change.*members withdraw/g, (name) => cluster.must(name, 'members', 'withdraw')],
       [/(\w+) has lost its store. Stop it and move/g, (name) => this.#empty(name)],
       [/stop (\w+) and empty its home/g, (name) => this.#empty(name)],
+      [/add --renew=(\w+)/g, (name) => this.#renew.push(name)],
       [/(\w+) is stopped.*start its service yourself/g, (name) => this.#start(name)],
       [/begin again from the key files: stop (.*), move the content/g, (names) => this.#beginAgain(names.split(', '))],
       [/keep every home, and recover (.*): docs/g, (words) => this.#recover(words)],

@@ -206,6 +206,12 @@ it('a backup with the last copy of a key stays', async () => {
   expect(namesIn('backups').filter((name) => before.includes(name)).length).toBeLessThan(before.length);
 });
 
+it('apply is not finished while keys may lie in a directory named ~', async () => {
+  mkdirSync(at('~'));
+  expect((await lab.apply()).later).toEqual([expect.stringContaining('took ~ for a name')]);
+  rmSync(at('~'), { recursive: true });
+});
+
 it('without the passphrase, apply takes its other steps and leaves the rest for later', async () => {
   const ca = at('offline/ca/ca-key.pem');
   const clear = await opened(ca);

@@ -130,7 +130,7 @@ it('an away relay keeps its pin', async () => {
   Object.assign(lab.file.chains[0] ?? {}, { priority: 'high' });
   await lab.empty('delta');
   await vi.waitFor(async () => expect((await lab.plan()).refusals).toEqual([]), PATIENCE);
-  expect(await lab.apply()).toMatchObject({ ...DONE, away: [{ name: 'sentry' }] });
+  expect(await lab.apply({ renew: ['delta'] })).toMatchObject({ ...DONE, away: [{ name: 'sentry' }] });
   expect(lab.told).toMatch(/lost its disk.*change priority/s);
   for (const name of names()) expect(nodesOf(name)).toEqual(pins());
   lab.calls.length = 0;

@@ -1,7 +1,7 @@
 /** Who may read and write the files of a home. */
 
 import { existsSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
+import { chmod, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { isProblem, messageOf, usageError } from '@quorumsign/base';
 import { isFileOpenToOthers } from '@quorumsign/net/pki';
@@ -26,24 +26,26 @@ export async function assertNotRootIn(home: string): Promise<void> {
   );
 }
 
-/**
- * Checks whether users other than the owner may write to the home folder or to quorumsign.yaml. In
- * such a folder, they could replace its files. A start does not refuse this, because volumes are
- * sometimes mounted in this way. But the operator should know it.
- *
- * @returns warnings, in words; none on Windows, which has no such modes
- */
-export async function writableWarnings(home: string): Promise<string[]> {
-  const warnings: string[] = [];
+/** Whoever can write the home or its quorumsign.yaml can have the key shares encrypted to a key of their own. */
+async function writableByOthers(home: string): Promise<{ readonly path: string; readonly mode: number }[]> {
+  const found = [];
   for (const path of [home, homePaths(home).config]) {
     const stats = await stat(path);
-    if (!(await isFileOpenToOthers(path, stats, 'public'))) continue;
-    const found = `0${(stats.mode & 0o777).toString(8)}`;
-    warnings.push(
-      `${path}: its mode is ${found}; anyone but its owner who can write here can redirect this cosigner; run: chmod go-w '${path}'`,
-    );
+    if (await isFileOpenToOthers(path, stats, 'public')) found.push({ path, mode: stats.mode & 0o7777 });
   }
-  return warnings;
+  return found;
+}
+
+/** A volume of a container may belong to root and be open to all. Its mode cannot be changed, and nobody else reaches it. */
+export async function closeToOthers(home: string): Promise<void> {
+  for (const { path, mode } of await writableByOthers(home)) await chmod(path, mode & ~0o022).catch(() => {});
+}
+
+export async function writableWarnings(home: string): Promise<string[]> {
+  return (await writableByOthers(home)).map(
+    ({ path, mode }) =>
+      `${path}: its mode is 0${(mode & 0o777).toString(8)}; anyone but its owner who can write here can redirect this cosigner; run: chmod go-w '${path}'`,
+  );
 }
 
 interface OpenFile {

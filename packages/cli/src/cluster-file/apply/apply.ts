@@ -1,7 +1,7 @@
 /** The runner: it observes, plans, takes the first steps, and begins again until no step is left. */
 
 import { refused } from '@quorumsign/base';
-import { receiverEntries, tildeWarnings } from '@quorumsign/home';
+import { receiverEntries } from '@quorumsign/home';
 import type { ClusterContext } from '../context.js';
 import { assertNotInGit, ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses, withTokens } from '../file/load.js';
@@ -27,6 +27,7 @@ const ROUNDS_MAX = 5000;
 export interface PlanRequest {
   readonly file: string;
   readonly only?: readonly string[] | undefined;
+  readonly renew?: readonly string[] | undefined;
   readonly renewCertificates?: boolean | undefined;
 }
 
@@ -109,7 +110,7 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
 
 async function begin(
   context: ClusterContext,
-  { file, only, renewCertificates, keyring }: PlanRequest & Pick<ApplyRequest, 'keyring'>,
+  { file, only, renew, renewCertificates, keyring }: PlanRequest & Pick<ApplyRequest, 'keyring'>,
 ): Promise<{ session: Session; relays: Relays; look(): Promise<void>; planNow(isLocked: boolean): Plan }> {
   const wanted = await withAddresses(context, await withTokens(await loadFile(file)));
   const relayNames = wanted.relays?.map(({ name }) => name);
@@ -119,13 +120,12 @@ async function begin(
   session.readsFitness = true;
   session.reads = { offline: true, backups: true };
   session.keyring = keyring ?? session.keyring;
-  for (const warning of tildeWarnings(file)) context.tell(`!! ${warning}`);
   await look();
-  const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
+  const certificates = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
   const planNow = (isLocked: boolean): Plan =>
     planWithRelays(
       { wanted: session.wanted, observed: session.observed, relays: relays.observed },
-      { only, renew, isLocked, leavesKeys: keyring !== undefined, nowMs: context.now().getTime() },
+      { only, renew, certificates, isLocked, leavesKeys: keyring !== undefined, nowMs: context.now().getTime() },
     );
   return { session, relays, look, planNow };
 }

@@ -159,6 +159,8 @@ export interface Wanted extends ClusterFile {
   readonly unusable: readonly string[];
   /** Other files in `offline` that have a private key of age in the clear, such as copies. */
   readonly clearCopies?: readonly string[];
+  /** What to do about keys that an older release has put elsewhere. */
+  readonly misplaced?: readonly string[];
   /** The whole backups in `backups`. */
   readonly fetched: readonly Pick<StoredBackup, 'cosigner' | 'content' | 'file' | 'epoch' | 'otherEpochs'>[];
   /** What the files of `notify` hold. */

@@ -51,7 +51,8 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   const empty = newcomers.filter(({ hasStore }) => !hasStore);
   const wayOut = neverMet(draft, stayers, [...remove, ...renew]);
   if (wayOut !== undefined) later.push(wayOut);
-  if (wayOut !== undefined || planWithdrawals(draft, approvers, empty)) return false;
+  if (wayOut !== undefined || awaitsRenewal(draft, renew, empty) || planWithdrawals(draft, approvers, empty))
+    return false;
   const known = knownChange(draft, difference, { stayers, newcomers });
   for (const { name, underWay } of approvers)
     if (underWay?.id !== known?.id) draft.refusals.push(otherChangeText(name));
@@ -94,6 +95,21 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   if (absent.length > 0 || !isStarted) return false;
   steps.push({ kind: 'wait', name: '', text: '', waitsFor: 'the change of epoch to end' });
   return true;
+}
+
+/**
+ * The certificate on a lost disk stays valid for its name, and could take the new key share. Only the operator knows
+ * where that disk is. The certificate of a pod is not on its volume.
+ */
+function awaitsRenewal({ options, later }: Draft, renew: readonly string[], empty: readonly Seen[]): boolean {
+  const awaited = empty.filter(
+    ({ name, entry }) => renew.includes(name) && serviceOf(entry) === 'systemd' && !options.renew?.includes(name),
+  );
+  for (const { name } of awaited)
+    later.push(
+      `The machine of ${name} is empty. Check its mounts. If nobody else can have its old disk, add --renew=${name}. Otherwise give its entry a new name and address, and replaces: ${name}`,
+    );
+  return awaited.length > 0;
 }
 
 function knownChange(

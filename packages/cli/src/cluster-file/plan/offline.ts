@@ -18,11 +18,12 @@ export function opens({ caKey, cosigners }: Wanted, step: Step): boolean {
 }
 
 /** Nobody knows what else reads such a file, so it is not sealed. */
-export function clearCopyTexts({ clearCopies = [] }: Wanted): string[] {
-  return clearCopies.map(
+export function clearCopyTexts({ clearCopies = [], misplaced = [] }: Wanted): string[] {
+  const copies = clearCopies.map(
     (file) =>
       `${file} has a private key in the clear. Delete it if it is a copy, or name it NAME-backup.key in the top directory to have it sealed`,
   );
+  return [...copies, ...misplaced];
 }
 
 /** The directory may be put away on purpose, so this holds back no step. */

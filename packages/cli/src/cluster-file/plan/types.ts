@@ -121,6 +121,8 @@ export interface PlanOptions {
   /** Keys in the clear stay so. */
   readonly leavesKeys?: boolean | undefined;
   /** These certificates are renewed, however long they still last. */
+  readonly certificates?: readonly string[] | undefined;
+  /** The members that may get a new home under their old name. */
   readonly renew?: readonly string[] | undefined;
 }
 

@@ -149,7 +149,7 @@ export function planStillSigned({ wanted, steps, later }: Draft, { name, status 
 export function planCertificate({ wanted, options, steps, later }: Draft, machine: Seen): void {
   const { name, entry, expiry, certificate = '' } = machine;
   if (expiry === undefined) return;
-  if (expiry.ownMs > options.nowMs + RENEW_MS && !options.renew?.includes(certificate)) return;
+  if (expiry.ownMs > options.nowMs + RENEW_MS && !options.certificates?.includes(certificate)) return;
   if (serviceOf(entry) === 'helm')
     later.push(`Renew the certificate of ${name} in its Secret: docs/operation/kubernetes.md`);
   else if (expiry.caMs <= options.nowMs + RENEW_MS)

@@ -88,7 +88,8 @@ async function completeMembers(session: Session, file: string): Promise<void> {
   await session.unlock();
   // The operator has approved nothing on a relay's machine.
   const only = session.wanted.cosigners.map(({ name }) => name);
-  const left = await applyFile(session.context, { file, approve, only, keyring: session.keyring });
+  // The question of the recovery has covered the new homes.
+  const left = await applyFile(session.context, { file, approve, only, renew: only, keyring: session.keyring });
   if (!isComplete(left)) throw unfinished({ ...left, steps: [] });
 }
 

@@ -1,6 +1,6 @@
 /** `keys init`, `keys show --home-key` and `keys rotate-passphrase`: the key to which the shares of one home are encrypted. */
 
-import { Problem, usageError } from '@quorumsign/base';
+import { Problem, refused, usageError } from '@quorumsign/base';
 import {
   changePassphrase,
   findPassphrase,
@@ -64,7 +64,7 @@ export async function showHomeKey(
 /**
  * The cosigner may be running, unless the old passphrase is lost.
  *
- * @throws Problem `USAGE`, `FILE`, `CONFIG`, `KEY_FILE_LOCKED` for a wrong
+ * @throws Problem `USAGE`, `FILE`, `CONFIG`, `REFUSED`, `KEY_FILE_LOCKED` for a wrong
  *   passphrase or key; Problem `STORE_LOCKED`
  */
 export async function keysRotatePassphrase(
@@ -79,13 +79,9 @@ export async function keysRotatePassphrase(
     config,
     identity: flags.identity,
     offlinePassphrase: offlinePassphraseOf(context, options),
-    oldPassphrase: () => oldPassphrase(flags, command, context),
-    newPassphrase: () => newPassphrase(flags, context),
+    oldPassphrase: () => oldPassphrase(flags, context),
+    newPassphrase: () => newPassphrase(flags, command, context),
   });
-  if (command !== undefined)
-    context.stderr.write(
-      '!! The next start runs keys.passphraseCommand. Make sure that it prints the new passphrase\n',
-    );
   return {
     json: { rotated: true },
     text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/operation/backing-up.md',
@@ -94,17 +90,18 @@ export async function keysRotatePassphrase(
 
 async function oldPassphrase(
   { passphraseFile }: Input<'keys rotate-passphrase'>,
-  command: PassphraseCommand | undefined,
   context: CommandContext,
 ): Promise<string> {
-  if ((passphraseFile ?? command) === undefined) context.stderr.write('The old one. ');
-  const found = await findPassphrase(context, { passphraseFile, command, isNew: false });
-  if (found === undefined) throw usageError('there is no terminal to ask at; give --passphrase-file FILE');
+  if (passphraseFile === undefined) context.stderr.write('The old one. ');
+  const found = await findPassphrase(context, { passphraseFile, isNew: false });
+  if (found === undefined)
+    throw usageError('there is no terminal to ask at; give the old passphrase with --passphrase-file FILE');
   return found;
 }
 
 async function newPassphrase(
   { newPassphraseFile }: Input<'keys rotate-passphrase'>,
+  command: PassphraseCommand | undefined,
   context: CommandContext,
 ): Promise<string> {
   if (newPassphraseFile === undefined) context.stderr.write('The new one. ');
@@ -112,5 +109,9 @@ async function newPassphrase(
   const asked = { ...context, environment: {} };
   const found = await findPassphrase(asked, { passphraseFile: newPassphraseFile, isNew: true });
   if (found === undefined) throw usageError('there is no terminal to ask at; give --new-passphrase-file FILE');
+  if (command && found !== (await findPassphrase(context, { passphraseFile: undefined, command, isNew: false })))
+    throw refused(
+      'keys.passphraseCommand does not print the new passphrase, so the next start would fail. Nothing was changed. Keep the old passphrase in a file, put the new one into the secret store, and run this again',
+    );
   return found;
 }
