@@ -83,6 +83,9 @@ it('a home gets no new passphrase that its next start would not find', async () 
   const { cluster, path } = lab;
   await writeFile(path('new'), 'another secret\n');
   const rotate = ['keys', 'rotate-passphrase', ...lab.pass, '--new-passphrase-file', path('new')];
+  // Whoever has no working copy of the old one must not be told to overwrite it in the secret store.
+  const stale = ['keys', 'rotate-passphrase', '--passphrase-file', path('new'), '--new-passphrase-file', path('new')];
+  expect((await cluster.command('alpha', ...stale)).err).toContain('KEY_FILE_LOCKED');
   const early = await cluster.command('alpha', ...rotate);
   expect(early).toMatchObject({ code: 1, err: expect.stringContaining('does not print the new passphrase') });
   const homeKey = await cluster.must('alpha', 'keys', 'show', '--home-key');

@@ -73,6 +73,8 @@ export async function changePassphrase(
   };
   if (identity === undefined) {
     const passphrase = await oldPassphrase();
+    // Tried first, because the operator may be told to replace it in the secret store.
+    await readHomeKey({ ...files, passphrase });
     await rotatePassphrase({ ...files, passphrase }, await newPassphrase());
   } else {
     await assertStopped(home);
