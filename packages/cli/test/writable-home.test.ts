@@ -11,6 +11,7 @@ it('a start takes from other users the right to write the home and its settings'
   await chmod(paths[1], 0o664);
   cluster.launch('alpha', []);
   await cluster.logs('alpha', '"msg":"started"');
+  await cluster.logs('alpha', 'Check keys.backup and keys.passphraseCommand');
   const modes = await Promise.all(paths.map(async (path) => (await stat(path)).mode & 0o777));
   expect(modes).toEqual([0o755, 0o644]);
 });

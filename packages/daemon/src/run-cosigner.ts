@@ -58,13 +58,13 @@ async function prepare(
   await assertNotRootIn(home);
   if (from !== undefined) await copyMountedFiles(from, home);
   const { config: listed, bad, text: configText } = await loadUsableConfig(home);
-  await closeToOthers(home);
   const { cluster, cosigner: name } = listed;
   const level = options.logLevel ?? listed.log.level;
   const logger = createLogger(
     { level, format: options.logFormat ?? listed.log.format, base: { cluster, cosigner: name } },
     context.log ?? context.stderr,
   );
+  for (const warning of await closeToOthers(home)) logger.warn(warning);
   if (options.paused) {
     if (from !== undefined) await copyFirstShares(from, home);
     logger.warn('paused: no cosigner runs here, so commands that need it stopped can be used');

@@ -36,9 +36,19 @@ async function writableByOthers(home: string): Promise<{ readonly path: string; 
   return found;
 }
 
-/** A volume of a container may belong to root and be open to all. Its mode cannot be changed, and nobody else reaches it. */
-export async function closeToOthers(home: string): Promise<void> {
-  for (const { path, mode } of await writableByOthers(home)) await chmod(path, mode & ~0o022).catch(() => {});
+/**
+ * A mode that cannot be changed stops no start: a volume of a container may belong to root and be open to all, and
+ * nobody else reaches it.
+ *
+ * @returns warnings for the log, which is the only trace of a mode that was changed
+ */
+export async function closeToOthers(home: string): Promise<string[]> {
+  const found = await writableByOthers(home);
+  for (const { path, mode } of found) await chmod(path, mode & ~0o022).catch(() => {});
+  return [
+    ...found.map(({ path }) => `other users could write ${path}. Check keys.backup and keys.passphraseCommand`),
+    ...(await writableWarnings(home)),
+  ];
 }
 
 export async function writableWarnings(home: string): Promise<string[]> {
