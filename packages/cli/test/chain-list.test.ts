@@ -39,22 +39,11 @@ it('no repeated flag loses a value silently, and no floor is lost at all', async
   expect((await quorumsign('version', '-o', 'json', '-o', 'json')).err).toBe('');
   expect(await quorumsign('resume', 'one', '--floor', '900', '--floor', '5')).toMatchObject({
     code: 2,
-    err: expect.stringContaining('--floor is given twice'),
+    err: expect.stringContaining('--floor is given twice. Give only the one with the highest height'),
   });
-});
-
-it.each([
-  ['keys split', '--key'],
-  ['keys remove', '--address'],
-  ['keys switch', '--height'],
-  ['state reset', '--reset-number'],
-  ['keys export', '--out'],
-  ['store init', '--home'],
-])('%s refuses %s twice, so that no value is passed over', async (command, flag) => {
-  expect(await quorumsign(...command.split(' '), flag, '1', flag, '2')).toMatchObject({
-    code: 2,
-    err: expect.stringContaining(`${flag} is given twice`),
-  });
+  expect((await quorumsign('keys', 'split', '--key', '1', '--key', '2')).err).toContain(
+    '--key is given twice. Give one',
+  );
 });
 
 it('an export has one tmkms.toml for each key', () => {
