@@ -17,9 +17,9 @@ export function eventsFromOneFile({ program, cluster, names, upgrade }) {
   const file = join(cluster, 'cluster.yaml');
   const sameImage = async () => ['--set', `image.tag=${(await pods())[0].image.split(':').at(-1)}`];
   const passphrase = `${cluster}.offline-pass`;
-  const apply = async (expected) => {
+  const apply = async (expected, ...more) => {
     writeFileSync(passphrase, 'the offline passphrase\n');
-    const flags = ['-f', file, '--yes', '--offline-passphrase-file', passphrase];
+    const flags = ['-f', file, '--yes', '--offline-passphrase-file', passphrase, ...more];
     const { code, stdout, stderr } = await run(program, ['cluster', 'apply', ...flags]);
     console.log(`$ quorumsign cluster apply\n${stderr}${stdout}`.replace(/^(?=.)/gm, '    '));
     equal(code, expected, 'the exit code of cluster apply');
@@ -77,7 +77,7 @@ export function eventsFromOneFile({ program, cluster, names, upgrade }) {
     await kubectl('delete', 'pvc', 'home-gamma-0');
     await kubectl('scale', 'statefulset', 'gamma', '--replicas=1');
     await until('gamma to be paused', async () => (await tryKubectl('logs', 'gamma-0')).stdout.includes('paused:'));
-    match(await apply(1), /LATER: Start gamma/);
+    match(await apply(1, '--renew=gamma'), /LATER: Start gamma/);
     await upgrade(...image);
     await until('all cosigners to be ready', allReady);
     await apply(0);

@@ -162,6 +162,9 @@ it('a cluster runs on its own secrets, takes a chain, and admits a newcomer', as
   await cluster.must('alpha', 'members', 'change', ...add);
   expect(await readFile(path('change.json'), 'utf8')).not.toContain('passphraseCommand');
   const where = ['--ca', path('c', 'ca'), '--out', path('new')];
+  // A variable that is set for a start locks no new home.
+  vi.stubEnv('QUORUMSIGN_PASSPHRASE_FILE', path('pass'));
+  onTestFinished(() => void vi.unstubAllEnvs());
   await cluster.must('alpha', 'members', 'admit', ...checked(path('change.json')), ...where, ...files(['delta']));
   const homeKey = await readHomeKey({ directory: path('new', 'delta', 'shares'), passphrase: secretOf('delta') });
   expect(homeKey?.recipient).toBe(publicKeys.delta);

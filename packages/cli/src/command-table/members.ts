@@ -1,6 +1,6 @@
 /** The rows of `quorumsign members …`. */
 
-import { argument, flag, list, passphraseFile, required, text } from './fields.js';
+import { argument, flag, list, required, text } from './fields.js';
 import { command, operation } from './row.js';
 
 export const MEMBERS_ROWS = [
@@ -26,7 +26,7 @@ export const MEMBERS_ROWS = [
       out: text('file', 'for quorumsign members admit; needed with --add and --renew; - prints it', { sentAs: '-' }),
     },
     handler: async () => (await import('../commands/members/change.js')).membersChange,
-    leftToApply: { first: 'Edit the cosigners in the file. A lost disk needs no edit' },
+    leftToApply: { first: 'Edit the cosigners in the file, or for a lost disk add --renew NAME to the next command' },
   }),
   command({
     name: 'members admit',
@@ -39,7 +39,7 @@ export const MEMBERS_ROWS = [
       helm: text('dir', 'writes values and Secrets for the Helm chart there, instead of homes'),
       http: list('host:port', 'health, metrics, status; or NAME=HOST:PORT; default as where the change was proposed'),
       homeKey: list('name=file', 'from keys init; once for each new cosigner'),
-      passphraseFile: passphraseFile('instead: one passphrase for all'),
+      passphraseFile: text('file', 'instead: one passphrase for all'),
       plaintextShares: flag('stores their shares in the clear'),
     },
     handler: async () => (await import('../commands/members/admit.js')).membersAdmit,

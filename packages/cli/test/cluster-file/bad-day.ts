@@ -118,6 +118,7 @@ export class BadDay {
           messageOf,
         );
       if (said === '') {
+        this.#renew.length = 0;
         await this.#expectAsWanted();
         return obeyed;
       }
@@ -142,6 +143,7 @@ export class BadDay {
       [/(\w+) has lost its store. Stop it and move/g, (name) => this.#empty(name)],
       [/stop (\w+) and empty its home/g, (name) => this.#empty(name)],
       [/add --renew=(\w+)/g, (name) => this.#renew.push(name)],
+      [/leave out --renew=(\w+)/g, (name) => this.#renew.splice(this.#renew.indexOf(name), 1)],
       [/(\w+) is stopped.*start its service yourself/g, (name) => this.#start(name)],
       [/begin again from the key files: stop (.*), move the content/g, (names) => this.#beginAgain(names.split(', '))],
       [/keep every home, and recover (.*): docs/g, (words) => this.#recover(words)],

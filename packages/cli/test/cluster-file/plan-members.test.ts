@@ -49,6 +49,26 @@ it('a proposal admits an empty machine only once', () => {
   expect(steps.find(({ kind }) => kind === 'admit')).toMatchObject({ change: { known: undefined } });
 });
 
+it.each([{}, { kubectl: { namespace: 'signer' } }])('an empty member with %j is renewed only by its name', (way) => {
+  const beta = { ...EMPTY, entry: { ...entryOf('beta'), ...way } };
+  const peers = (name: string) => status(name, { peers: [] });
+  const machines = { alpha: peers('alpha'), beta, gamma: peers('gamma') };
+  expect(planned(machines).later).toContainEqual(expect.stringContaining('add --renew=beta'));
+  expect(kinds(planned(machines))).not.toContain('admit');
+  expect(kinds(planned(machines, {}, [], ['beta']))).toContain('admit');
+});
+
+it('--renew starts no old home, and can be repeated', () => {
+  expect(refusal(planned({ beta: STOPPED }, {}, [], ['beta']))).toContain('The home of beta is not empty');
+  expect(refusal(planned({}, {}, [], ['btea']))).toContain('the file has no btea');
+  expect(planned({}, {}, [], ['beta']).refusals).toEqual([]);
+});
+
+it('a plan that misses the CA says where it may lie', () => {
+  const { refusals, notes } = planned({ delta: EMPTY }, { cosigners, caKey: undefined, misplaced: ['It is in ~'] });
+  expect([refusals.join(), notes]).toEqual([expect.stringContaining("Bring the cluster's CA back"), ['It is in ~']]);
+});
+
 it('an old file brings back no member, home or threshold', () => {
   expect(refusal(planned({ alpha: { formerMembers: ['delta'] }, delta: EMPTY }, { cosigners }))).toContain(
     'former member',

@@ -63,10 +63,11 @@ export function planned(
   machines: Record<string, Partial<Seen>>,
   file: Partial<Wanted> = {},
   only: string[] = [],
+  renew: string[] = [],
 ): Plan {
   const wanted = { ...WANTED, ...file };
   const seen = wanted.cosigners.map(({ name }) => ({ ...machine(name), ...machines[name] }));
-  return plan(wanted, { seen, away: [], unreadable: [] }, { nowMs: 0, only });
+  return plan(wanted, { seen, away: [], unreadable: [] }, { nowMs: 0, only, renew });
 }
 
 export const allKinds = ({ steps }: Plan) => steps.map(({ kind }) => kind);

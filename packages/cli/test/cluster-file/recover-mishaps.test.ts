@@ -30,24 +30,31 @@ describe('recover --file', () => {
 
   it('interrupted after each step, the same command finishes', async () => {
     const kills: string[] = [];
-    for (let isKilled = true; isKilled; lab.endProcess()) {
-      isKilled = false;
-      lab.between = async (call, pass) => {
-        const step = `${call.what}${call.argv.includes('--dry-run') ? ' --dry-run' : ''}`;
-        // Only one of the cosigners is started at first.
-        if (isKilled || (step === 'activate' && call.machine === 'beta' && !kills.includes(step))) return GONE;
-        const outcome = await pass();
-        if (isKilled || !changes(call) || step === 'unlock' || outcome.code !== 0 || kills.includes(step))
-          return outcome;
-        kills.push(step);
-        isKilled = true;
-        return GONE;
-      };
-      await day
-        .recover('--destroyed=beta', '--lost=gamma', '--floor=200')
-        .catch((error: unknown) => isKilled || /nothing to recover/.test(error) || Promise.reject(error));
-      expect(day.asked.length, `after ${kills}: ${lab.told}`).toBeLessThanOrEqual(1);
-    }
+    const untilDone = async (gamma) => {
+      for (let isKilled = true; isKilled; lab.endProcess()) {
+        isKilled = false;
+        lab.between = async (call, pass) => {
+          const step = `${call.what}${call.argv.includes('--dry-run') ? ' --dry-run' : ''}`;
+          // Only one of the cosigners is started at first.
+          if (isKilled || (step === 'activate' && call.machine === 'beta' && !kills.includes(step))) return GONE;
+          const outcome = await pass();
+          if (isKilled || !changes(call) || step === 'unlock' || outcome.code !== 0 || kills.includes(step))
+            return outcome;
+          kills.push(step);
+          isKilled = true;
+          return GONE;
+        };
+        await day
+          .recover('--destroyed=beta', gamma, '--floor=200')
+          .catch((error: unknown) => isKilled || /nothing to recover/.test(error) || Promise.reject(error));
+        expect(day.asked.length, `after ${kills}: ${lab.told}`).toBeLessThanOrEqual(1);
+      }
+    };
+    await untilDone('--lost=gamma');
+    // The certificate on its old disk could take a new key share.
+    expect(lab.told).toContain('LATER: The old disk of gamma may come back');
+    expect(kills).not.toContain('members apply');
+    await untilDone('--destroyed=gamma');
     expect(kills).toEqual(
       expect.arrayContaining([
         'stop quorumsign',

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { offlineKeys, type Wanted } from '../file/schema.js';
 import { lockedOut } from '../plan/fitness.js';
-import { clearCopyTexts } from '../plan/offline.js';
+import { strayKeyTexts } from '../plan/offline.js';
 import type { Fitness, Seen } from '../plan/types.js';
 import type { Answer } from './request.js';
 
@@ -41,7 +41,7 @@ export function offlineFindings(wanted: Wanted): Answer[] {
   const texts = offlineKeys(wanted)
     .filter(({ isSealed }) => !isSealed)
     .map(({ file }) => `${file} is a private key in the clear. quorumsign cluster apply seals it`);
-  const findings = [...texts, ...clearCopyTexts(wanted), ...wanted.unusable].map((text) => ({
+  const findings = [...texts, ...strayKeyTexts(wanted), ...wanted.unusable].map((text) => ({
     grade: 'slow',
     what: 'offline keys',
     code: 'offline-keys',

@@ -99,11 +99,11 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
 
 /**
  * The certificate on a lost disk stays valid for its name, and could take the new key share. Only the operator knows
- * where that disk is. The certificate of a pod is not on its volume.
+ * where that disk is. A pod copies its certificate to its volume too.
  */
 function awaitsRenewal({ options, later }: Draft, renew: readonly string[], empty: readonly Seen[]): boolean {
   const awaited = empty.filter(
-    ({ name, entry }) => renew.includes(name) && serviceOf(entry) === 'systemd' && !options.renew?.includes(name),
+    ({ name, entry }) => renew.includes(name) && serviceOf(entry) !== 'operator' && !options.renew?.includes(name),
   );
   for (const { name } of awaited)
     later.push(
@@ -212,8 +212,15 @@ function planStarts(draft: Draft, machines: readonly Seen[]): boolean {
   return stopped.every(({ entry }) => serviceOf(entry) === 'systemd');
 }
 
-function* problems({ wanted, seen }: Draft, difference: Difference, newcomers: readonly Seen[]): Generator<string> {
+function* problems(draft: Draft, difference: Difference, newcomers: readonly Seen[]): Generator<string> {
+  const { wanted, seen, options } = draft;
   const { from, add, remove, renew } = difference;
+  for (const name of options.renew ?? []) {
+    if (wanted.cosigners.every((each) => each.name !== name)) yield `--renew: the file has no ${name}`;
+    // One that runs may have its new home from an earlier run. A stopped one would be started, even if it is a snapshot.
+    if (seen.some((each) => each.name === name && each.epoch && !each.status))
+      yield `The home of ${name} is not empty. Move its content away. If it is the new home already, leave out --renew=${name}`;
+  }
   for (const name of remove.filter((each) => !leavers(wanted).includes(each)))
     yield `The cluster has the member ${name}, and the file does not. Is the file old? Add it, or name it in replaces or remove.cosigners`;
   for (const name of add.filter((each) => seen.some(({ formerMembers }) => formerMembers.includes(each))))

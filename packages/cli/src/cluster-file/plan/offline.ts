@@ -17,8 +17,8 @@ export function opens({ caKey, cosigners }: Wanted, step: Step): boolean {
   return issues && !isPod && caKey?.isSealed === true;
 }
 
-/** Nobody knows what else reads such a file, so it is not sealed. */
-export function clearCopyTexts({ clearCopies = [], misplaced = [] }: Wanted): string[] {
+/** Private keys outside their places. Nobody knows what else reads such a file, so it is not sealed. */
+export function strayKeyTexts({ clearCopies = [], misplaced = [] }: Wanted): string[] {
   const copies = clearCopies.map(
     (file) =>
       `${file} has a private key in the clear. Delete it if it is a copy, or name it NAME-backup.key in the top directory to have it sealed`,
@@ -37,7 +37,7 @@ export function planMissingKeys({ wanted, steps, notes }: Draft): void {
 /** It comes last, so that a stick which is read-only keeps no machine waiting. */
 export function planSeal({ wanted, options, steps, later, notes }: Draft): void {
   notes.push(...wanted.unusable.map((problem) => `This is not used: ${problem}`));
-  if (!options.leavesKeys) later.push(...clearCopyTexts(wanted));
+  if (!options.leavesKeys) later.push(...strayKeyTexts(wanted));
   const clear = offlineKeys(wanted).flatMap(({ file, isSealed }) => (isSealed ? [] : file));
   if (clear.length === 0 || options.leavesKeys) return;
   const text = clear.map((file) => `seal ${file} with the offline passphrase`).join('\n');

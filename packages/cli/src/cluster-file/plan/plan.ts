@@ -58,7 +58,9 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
   };
   if (refusals.length === 0 && seen.length > 0) planSteps(draft);
   planSeal(draft);
-  if (refusals.length > 0) return { steps: [], refusals: [...new Set(refusals)], away, later: [], notes: [] };
+  // A misplaced key may be what a refusal misses.
+  if (refusals.length > 0)
+    return { steps: [], refusals: [...new Set(refusals)], away, later: [], notes: [...(wanted.misplaced ?? [])] };
   const { steps, later, notes, otherKeys } = draft;
   return { steps, refusals, away, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys };
 }

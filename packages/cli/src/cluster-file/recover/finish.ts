@@ -30,12 +30,15 @@ export interface Recovered {
   /** The number of the epoch that the recovery has begun, with the old key shares. */
   readonly epoch: number;
   readonly takers: readonly string[];
+  /** Only these get a new home under their old names. */
+  readonly destroyed: readonly string[];
   /** With any of these, the cluster keeps the old key shares. */
   readonly later: readonly string[];
 }
 
 /** @throws Problem `REFUSED`; and as `applyFile` */
-export async function finish(session: Session, file: string, { epoch, takers, later }: Recovered): Promise<void> {
+export async function finish(session: Session, file: string, recovered: Recovered): Promise<void> {
+  const { epoch, takers, destroyed, later } = recovered;
   const { context, wanted } = session;
   await session.look();
   const isWaitedFor = later.length === 0 || takers.every((name) => session.seen(name)?.status);
@@ -68,7 +71,7 @@ export async function finish(session: Session, file: string, { epoch, takers, la
     );
   }
   if (!isWhole || members.length !== wanted.cosigners.length || threshold !== wanted.threshold)
-    await completeMembers(session, file);
+    await completeMembers(session, file, destroyed);
   else if (session.observed.seen.some(({ settings }) => !settings?.keys?.backup?.length))
     return context.tell(
       'The cluster has all its members, with new key shares.\nLATER: For their backups, run quorumsign cluster apply',
@@ -77,10 +80,10 @@ export async function finish(session: Session, file: string, { epoch, takers, la
   context.tell('The cluster has all its members, with new key shares and their backups');
 }
 
-async function completeMembers(session: Session, file: string): Promise<void> {
+async function completeMembers(session: Session, file: string, destroyed: readonly string[]): Promise<void> {
   const unfinished = (plan: Plan): Error =>
     refused(
-      `The cluster is recovered, and can sign. To finish, run quorumsign cluster apply, which has this plan:\n${planText(plan)}`,
+      `The cluster is recovered, and can sign. To finish, run quorumsign cluster apply. This is left:\n${planText(plan)}`,
     );
   const approve = async (plan: Plan): Promise<void> => {
     if (plan.steps.some(({ kind }) => !FOR_MEMBERS.includes(kind))) throw unfinished(plan);
@@ -88,8 +91,8 @@ async function completeMembers(session: Session, file: string): Promise<void> {
   await session.unlock();
   // The operator has approved nothing on a relay's machine.
   const only = session.wanted.cosigners.map(({ name }) => name);
-  // The question of the recovery has covered the new homes.
-  const left = await applyFile(session.context, { file, approve, only, renew: only, keyring: session.keyring });
+  const renew = destroyed.filter((name) => session.seen(name)?.hasStore === false);
+  const left = await applyFile(session.context, { file, approve, only, renew, keyring: session.keyring });
   if (!isComplete(left)) throw unfinished({ ...left, steps: [] });
 }
 

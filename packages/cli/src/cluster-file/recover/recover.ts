@@ -87,7 +87,8 @@ async function recoverCluster(session: Session, request: OperationRequest, flags
     await startCosigners(session, takers);
     const leftOut = [...new Set([...written.leftOut, ...(plan.forecast?.leftOut ?? [])])];
     const later = leftToOperator(survey, { takers, leftOut });
-    await finish(session, request.file, { epoch: Number.parseInt(written.epoch, 10), takers, later });
+    const epoch = Number.parseInt(written.epoch, 10);
+    await finish(session, request.file, { epoch, takers, destroyed: flags.destroyed, later });
   } catch (error) {
     context.tell(UNFINISHED);
     throw error;

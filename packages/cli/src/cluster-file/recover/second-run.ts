@@ -49,6 +49,6 @@ export async function finishEarlierRun(session: Session, request: OperationReque
       wanted.cluster,
       `Each empty machine gets a new home, and ${names.join(', ')} get new key shares, as a ${wanted.threshold}-of-${names.length} cluster.`,
     );
-  await finish(session, request.file, { epoch: number, takers, later });
+  await finish(session, request.file, { epoch: number, takers, destroyed: flags.destroyed, later });
   request.show([], true);
 }

@@ -1,7 +1,7 @@
 /** What keeps a recovered cluster from getting all its members back in the same run. */
 
 import { serviceOf } from '../../file/schema.js';
-import { emptyMachines } from './machines.js';
+import { emptyMachines, namedIn } from './machines.js';
 import type { Forecast, Survey } from './types.js';
 
 const APPLY = 'quorumsign cluster apply';
@@ -10,7 +10,7 @@ export function leftToOperator(
   situation: Pick<Survey, 'wanted' | 'observed' | 'flags' | 'caProblem'>,
   { takers, leftOut }: Pick<Forecast, 'takers' | 'leftOut'>,
 ): string[] {
-  const { wanted, observed, caProblem } = situation;
+  const { wanted, observed, flags, caProblem } = situation;
   const empty = emptyMachines(situation);
   const ofMachines = wanted.cosigners.flatMap((entry) => {
     const { name } = entry;
@@ -23,6 +23,8 @@ export function leftToOperator(
       return `${name} is missing. Empty its machine, or replace it in the file. Then run ${APPLY}`;
     if (empty.includes(machine) && serviceOf(entry) === 'operator')
       return `${name} has no home. When the others sign, renew it: docs/by-hand/changing-the-members.md`;
+    if (empty.includes(machine) && namedIn(flags).includes(name) && !flags.destroyed.includes(name))
+      return `The old disk of ${name} may come back, so it gets no new home yet. When the others sign, run ${APPLY}`;
     if (empty.includes(machine))
       return caProblem === undefined ? [] : `${name} gets a new home from ${APPLY}, which needs the CA`;
     return machine.admitted
