@@ -5,7 +5,7 @@ const CLUSTER_FILE = [
   [
     'cli/src/cluster-file/plan/plan',
     'plan',
-    ['a refusal leaves no step', 'if (refusals.length > 0) return', 'if (false) return'],
+    ['a refusal leaves no step', 'if (refusals.length > 0)', 'if (false)'],
     ['a key is split only with every machine', 'isWhole && draft.absent.length === 0', 'isWhole'],
     ['no start makes a chain be signed', '!wouldResume(draft, machine, epoch)', 'true'],
     ['a chain is removed while an upgrade waits', 'else planRemovals(draft, machine);', ''],

@@ -209,7 +209,7 @@ describe('keys export', () => {
   it('takes a folder whose name begins with two dots for a part of the home', async () => {
     await alone({ one: seeded() });
     await mkdir(join(home, '..data'));
-    expect(await exportKeys('--yes', '--out', join(home, '..data', 'out'))).toBe(2);
+    expect(await command('keys', 'export', '--to', 'tmkms', '--yes', '--out', join(home, '..data', 'out'))).toBe(2);
     expect(context.err).toContain('give a directory outside it');
   });
 
