@@ -516,11 +516,10 @@ describe('a cluster that runs', () => {
   });
 
   it('an emptied machine, and all machines emptied or swapped for new ones while the key file is still there', async () => {
-    for (const renew of [[], ['alpha']])
-      expect(await lab.apply({ renew })).toMatchObject({
-        steps: [],
-        later: expect.arrayContaining([expect.stringContaining('add --renew=beta')]),
-      });
+    const later = expect.arrayContaining([expect.stringContaining('add --renew=beta')]);
+    // The release comes first, because it reads the home.
+    expect(await lab.apply()).toMatchObject({ steps: [{ kind: 'install', name: 'beta' }], later });
+    expect(await lab.apply({ renew: ['alpha'] })).toMatchObject({ steps: [], later });
     const done = await lab.apply({ renew: ['beta'] });
     expect(done).toMatchObject(DONE);
     expect(planText(done)).toContain('renew beta');
