@@ -18,7 +18,7 @@ const { chain, only, node, old } = JSON.parse(process.argv[2]);
 const { window, steps } = CHAINS[chain];
 const receivers = await new MockReceivers().start();
 const net = new SdkNet(node);
-const disk = join(tmpdir(), 'beta.disk');
+const diskOf = (name) => join(tmpdir(), `${name}.disk`);
 
 await net.init();
 edit(net.config('first', 'genesis.json'), (text) => text.replace(/(?<="signed_blocks_window":")\d+/, `${window}`));
@@ -27,7 +27,7 @@ const address = `127.0.0.1:${(await freePorts(1))[0]}`;
 const cluster = await createCluster();
 const operator = new Operator({ net, cluster, prometheus: undefined, browser: undefined, pictures: undefined });
 const phone = new Phone({ net, cluster, receivers, operator });
-await putOnDisk('beta');
+for (const name of cluster.names) await putOnDisk(name);
 if ('upgrade' in steps && only.includes('upgrade')) cluster.programs.set('alpha', [old]);
 for (const name of cluster.names) if (!cluster.programs.has(name)) setNotify(name);
 await net.start(...NODES);
@@ -35,7 +35,7 @@ await cluster.startAll();
 await move();
 for (const [name, step] of Object.entries(steps).filter(([each]) => only.includes(each))) {
   say(`== ${name}`);
-  await step({ net, cluster, operator, phone, receivers, disk, setNotify });
+  await step({ net, cluster, operator, phone, receivers, disk: diskOf('beta'), setNotify });
 }
 for (const name of cluster.names) {
   const shown = cluster.log(name) + (await cluster.runBeside(name, 'status', '-o', 'json')).stdout;
@@ -63,8 +63,9 @@ async function createCluster() {
   return made;
 }
 
-/** A file system of its own can be frozen. */
+/** A file system of its own can be frozen. And a home that stayed on the tmpfs would be an incident. */
 async function putOnDisk(name) {
+  const disk = diskOf(name);
   mkdirSync(disk);
   await execute('mkfs.ext4', '-q', '-N', '1024', '-O', '^has_journal,^resize_inode', `${disk}.image`, '4G');
   await execute('mount', '-t', 'ext4', '-o', 'loop,noinit_itable', `${disk}.image`, disk);
