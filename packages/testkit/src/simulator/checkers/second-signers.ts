@@ -18,6 +18,8 @@ export class SecondSigners implements Checker {
   readonly #paused = new Set<string>();
   /** A coordinator's own share counts from the time when it was made. */
   readonly #madeBefore = new Set<string>();
+  /** A Raft that is broken on purpose can write a log that nobody can read. Its cosigner never starts again. */
+  readonly #unreadable = new Set<string>();
 
   constructor(plan: Plan) {
     this.#plan = plan;
@@ -28,6 +30,8 @@ export class SecondSigners implements Checker {
     if (event.kind === 'second-signer-stopped') this.#assertNoticed();
     if (!('cosigner' in event) || this.#plan.faulty.includes(event.cosigner)) return;
     const { cosigner } = event;
+    if (event.kind === 'ended' && this.#plan.raft === 'broken' && event.reason.includes('STORE_CONTENT'))
+      this.#unreadable.add(cosigner);
     if (event.kind === 'synced') this.#read(cosigner, event.records);
     if (event.kind === 'emptied' || event.kind === 'replaced')
       for (const chainId of this.#plan.chains) this.#paused.delete(`${cosigner} ${chainId}`);
@@ -57,8 +61,9 @@ export class SecondSigners implements Checker {
     const isPlain = plan.change === undefined && plan.turns === undefined && !mayReplace(plan) && !plan.isFirstStart;
     const isSeen = plan.sight?.endpoints.includes('honest') === true && struckBy(plan, 'clock-jump').size === 0;
     if (!isPlain || !isSeen) return;
+    const running = plan.members.filter((name) => !this.#unreadable.has(name));
     for (const chainId of plan.chains) {
-      const signing = plan.members.filter((name) => !this.#paused.has(`${name} ${chainId}`));
+      const signing = running.filter((name) => !this.#paused.has(`${name} ${chainId}`));
       if (signing.length > 0)
         throw new Violation('a second signer pauses every cosigner', `not ${signing.join(', ')}, on ${chainId}`);
     }

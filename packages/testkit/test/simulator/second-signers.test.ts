@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import { SecondSigners } from '../../src/simulator/checkers/second-signers.js';
+import { plan } from './histories.js';
+
+const UNREADABLE = 'Problem: STORE_CONTENT: expected the entry of index 3, found 1';
+
+/** c1 ends, and no cosigner pauses. */
+function unnoticed(raft, reason) {
+  const checker = new SecondSigners({ ...plan, raft, turns: undefined, sight: { endpoints: ['honest'] } });
+  checker.observe({ kind: 'ended', cosigner: 'c1', reason, impossible: false });
+  return () => checker.observe({ kind: 'second-signer-stopped' });
+}
+
+describe('a second signer must pause every cosigner', () => {
+  it('but not one whose log a broken Raft has made unreadable', () => {
+    expect(unnoticed('broken', UNREADABLE)).toThrow('not c2, c3,');
+  });
+
+  it.each([
+    ['broken', 'the disk is full'],
+    ['sound', UNREADABLE],
+  ])('also one that has ended under a %s Raft with "%s"', (raft, reason) => {
+    expect(unnoticed(raft, reason)).toThrow('not c1, c2, c3,');
+  });
+});
