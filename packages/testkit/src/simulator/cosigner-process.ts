@@ -7,6 +7,7 @@
  * impossible state.
  */
 
+import { Problem } from '@quorumsign/base';
 import {
   type Connection,
   type CoreRecord,
@@ -367,10 +368,10 @@ export class CosignerProcess implements Endpoint {
   }
 
   #fail(error: unknown): void {
-    this.#end(error instanceof Error ? (error.stack ?? error.message) : String(error), true);
+    this.#end(error instanceof Error ? (error.stack ?? error.message) : String(error), true, error);
   }
 
-  #end(reason: string, impossible: boolean): void {
+  #end(reason: string, impossible: boolean, error?: unknown): void {
     if (!this.isUp) return;
     this.isUp = false;
     this.#driver?.end();
@@ -382,7 +383,7 @@ export class CosignerProcess implements Endpoint {
       cosigner: this.name,
       reason,
       impossible,
-      code: this.isFenced ? 'FENCED' : undefined,
+      code: this.isFenced ? 'FENCED' : error instanceof Problem ? error.code : undefined,
     });
     this.#world.ended(this, !hasPower);
   }

@@ -3,6 +3,7 @@
  * and the printed story know nothing else.
  */
 
+import type { ProblemCode } from '@quorumsign/base';
 import type { CoreEvent, CoreRecord, Outcome, StorePosition } from '@quorumsign/core';
 import type { TraceEvent } from 'raft-ts';
 
@@ -92,7 +93,7 @@ export type WorldEvent =
       readonly cosigner: string;
       readonly reason: string;
       readonly impossible: boolean;
-      readonly code?: 'FENCED' | undefined;
+      readonly code?: 'FENCED' | ProblemCode | undefined;
     }
   | { readonly kind: 'fault'; readonly text: string; readonly code?: 'RESET_STUCK' }
   | { readonly kind: 'core'; readonly cosigner: string; readonly core: CoreEvent }

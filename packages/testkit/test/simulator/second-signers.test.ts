@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { SecondSigners } from '../../src/simulator/checkers/second-signers.js';
 import { plan } from './histories.js';
 
-const UNREADABLE = 'Problem: STORE_CONTENT: expected the entry of index 3, found 1';
+const UNREADABLE = 'STORE_CONTENT';
 
 /** c1 ends, and no cosigner pauses. */
-function unnoticed(raft, reason) {
+function unnoticed(raft, code) {
   const checker = new SecondSigners({ ...plan, raft, turns: undefined, sight: { endpoints: ['honest'] } });
-  checker.observe({ kind: 'ended', cosigner: 'c1', reason, impossible: false });
+  checker.observe({ kind: 'ended', cosigner: 'c1', reason: '', code, impossible: false });
   return () => checker.observe({ kind: 'second-signer-stopped' });
 }
 
@@ -17,9 +17,9 @@ describe('a second signer must pause every cosigner', () => {
   });
 
   it.each([
-    ['broken', 'the disk is full'],
+    ['broken', 'STORE_FULL'],
     ['sound', UNREADABLE],
-  ])('also one that has ended under a %s Raft with "%s"', (raft, reason) => {
-    expect(unnoticed(raft, reason)).toThrow('not c1, c2, c3,');
+  ])('also one that has ended under a %s Raft with "%s"', (raft, code) => {
+    expect(unnoticed(raft, code)).toThrow('not c1, c2, c3,');
   });
 });

@@ -30,7 +30,7 @@ export class SecondSigners implements Checker {
     if (event.kind === 'second-signer-stopped') this.#assertNoticed();
     if (!('cosigner' in event) || this.#plan.faulty.includes(event.cosigner)) return;
     const { cosigner } = event;
-    if (event.kind === 'ended' && this.#plan.raft === 'broken' && event.reason.includes('STORE_CONTENT'))
+    if (event.kind === 'ended' && this.#plan.raft === 'broken' && event.code === 'STORE_CONTENT')
       this.#unreadable.add(cosigner);
     if (event.kind === 'synced') this.#read(cosigner, event.records);
     if (event.kind === 'emptied' || event.kind === 'replaced')
