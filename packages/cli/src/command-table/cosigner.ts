@@ -22,6 +22,7 @@ export const COSIGNER_ROWS = [
     about: 'this cosigner and what it sees of the cluster',
     input: { chain: text('id', 'only this chain, in full') },
     local: { watch: flag('redraw every second') },
+    usedWithFile: ['watch'],
     handler: async () => (await import('../commands/status.js')).status,
     where: 'one',
     onlyReads: true,

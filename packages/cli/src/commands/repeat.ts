@@ -5,6 +5,18 @@
 
 import type { CommandContext } from '../context.js';
 
+const WATCH_MS = 1000;
+
+/** Draws at once, and then every second until SIGTERM or SIGINT. */
+export async function watch(context: CommandContext, draw: () => Promise<void>): Promise<void> {
+  await draw();
+  await repeatUntilStopped(context, WATCH_MS, () => draw().then(() => false));
+}
+
+export function clearScreen({ stdout }: CommandContext): void {
+  if (stdout.isTerminal) stdout.write('\u001b[H\u001b[2J');
+}
+
 /**
  * Repeats work until SIGTERM or SIGINT. If it takes longer than the interval, a turn is left out.
  *

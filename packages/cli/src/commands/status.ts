@@ -7,10 +7,8 @@ import { type CommandAnswer, printAnswer } from '../answer.js';
 import type { Input } from '../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../context.js';
 import { ask } from './ask-cosigner.js';
-import { repeatUntilStopped } from './repeat.js';
+import { clearScreen, watch } from './repeat.js';
 import { clusterText } from './status-text.js';
-
-const WATCH_MS = 1000;
 
 /** The status of the running cosigner and of the others. */
 export function readCluster(options: GlobalOptions): Promise<Cluster> {
@@ -19,19 +17,16 @@ export function readCluster(options: GlobalOptions): Promise<Cluster> {
 
 /** With `watch`, it redraws until the process is stopped. */
 export async function status(
-  { watch, chain }: Input<'status'>,
+  { watch: isWatching, chain }: Input<'status'>,
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<CommandAnswer | ExitCode> {
-  if (!watch) return await look(chain, options, context);
-  const redraw = async (): Promise<false> => {
+  if (!isWatching) return await look(chain, options, context);
+  await watch(context, async () => {
     const answer = await look(chain, options, context);
-    if (context.stdout.isTerminal) context.stdout.write('\u001b[H\u001b[2J');
+    clearScreen(context);
     printAnswer(context, options, answer);
-    return false;
-  };
-  await redraw();
-  await repeatUntilStopped(context, WATCH_MS, redraw);
+  });
   return EXIT_OK;
 }
 

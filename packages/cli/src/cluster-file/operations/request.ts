@@ -28,6 +28,8 @@ export interface OperationRequest<Name extends OperationName = OperationName> ex
   readonly input: Input<Name>;
   /** Asks the operator, once for all machines. It throws to say no. @param risk - in place of the command's usual one */
   approve(cluster: string, risk?: string): Promise<void>;
+  /** For `status --watch`: calls `draw` until the operator ends it. */
+  readonly repeat?: ((draw: () => Promise<void>) => Promise<void>) | undefined;
   /** Gets the answers before any backup is fetched. `isEach`: every machine has its own. */
   show(answers: readonly Answer[], isEach: boolean): void;
 }
@@ -51,7 +53,7 @@ export async function readOn(
   session: Session,
   name: string,
   operation: Operation,
-  { output = 'json', ...options }: RunOnOptions & { readonly signal?: AbortSignal } = {},
+  { output = 'json', ...options }: RunOnOptions & { readonly signal?: AbortSignal; readonly timeoutMs?: number } = {},
 ): Promise<Answer> {
   if (session.observed.away.some((each) => each.name === name))
     return { name, code: NO_ANSWER, text: '', fate: 'has not begun there' };

@@ -15,6 +15,7 @@ import { pause, resume } from './holds.js';
 import { generateKey, makeNextKey, refresh, removeKey } from './keys.js';
 import { type Answer, best, type OperationRequest, readOn, runOn } from './request.js';
 import { reset } from './reset.js';
+import { watcher } from './watch.js';
 
 /** A hung machine delays an urgent operation by this. */
 const PATIENCE_MS = 2000;
@@ -57,6 +58,7 @@ export async function runOperation(context: ClusterContext, request: OperationRe
   for (const { name, reason } of away)
     context.tell(`!! ${name} ${reason === LATE ? 'was not waited for' : 'is away'}: ${reason}`);
   for (const { name, reason } of unreadable) context.tell(`!! ${name}: ${reason}`);
+  if (request.repeat !== undefined) return await request.repeat(watcher(session, request));
   if (!row.asksItself) await request.approve(session.wanted.cluster);
   try {
     const given = await runWhereItBelongs(session, request);

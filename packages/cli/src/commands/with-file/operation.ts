@@ -13,6 +13,7 @@ import { type CommandContext, type GlobalOptions, withoutControls } from '../../
 import { checkFailed } from '../../errors.js';
 import { confirm } from '../confirm.js';
 import { pausedAnswer } from '../pause.js';
+import { clearScreen, watch } from '../repeat.js';
 import { doctorText } from './doctor-text.js';
 
 /** @param given - what was typed. @throws Problem `USAGE`, `REFUSED`; and as `runOperation` */
@@ -23,6 +24,7 @@ export async function onMachines(
 ): Promise<ExitCode> {
   const { operation, input } = await operationOf(row, given);
   const options = { output: globals.output, place: { file } };
+  const isWatching = given.watch === true;
   let exitCode: ExitCode = EXIT_OK;
   await runOperation(clusterContext(context, globals), {
     operation,
@@ -34,7 +36,9 @@ export async function onMachines(
       if (risk !== undefined)
         await confirm(('chainId' in operation && operation.chainId) || cluster, risk, globals, context);
     },
+    repeat: isWatching ? (draw) => watch(context, draw) : undefined,
     show: (answers, isEach) => {
+      if (isWatching) clearScreen(context);
       if (answers[0]?.paused) return printAnswer(context, options, pausedAnswer(answers[0].paused));
       const errors = operation.do === 'doctor' ? showFindings(answers, options, context) : 0;
       if (operation.do !== 'doctor') show(answers, isEach, options, context);
@@ -42,7 +46,7 @@ export async function onMachines(
       exitCode = ([0, 1, 2, 3, 4, 5] as const).find((each) => each === code) ?? EXIT_UNREACHABLE;
     },
   });
-  return exitCode;
+  return isWatching ? EXIT_OK : exitCode;
 }
 
 /** A flag that was left out is not sent. So a machine on 0.4.0 refuses a newer flag only if it is typed. */
