@@ -1,5 +1,5 @@
 # To look at Quorumsign on one machine: three cosigners, and a CometBFT node that they sign for.
-# docs/operation/containers.md has the commands, and says what is different for a real validator.
+# docs/install.md#containers has the commands, and says what is different for a real validator.
 name: quorumsign
 
 x-cosigner: &cosigner

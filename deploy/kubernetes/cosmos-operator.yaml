@@ -1,4 +1,4 @@
-# A patch that gives each pod of a CosmosFullNode a relay: docs/operation/a-relay.md.
+# A patch that gives each pod of a CosmosFullNode a relay: docs/kubernetes.md#a-relay.
 # It follows the operator's description of its fields. It was not run with the operator.
 spec:
   type: Sentry

@@ -1,5 +1,5 @@
 # Two sentries, each with a relay as its sidecar. It needs Kubernetes 1.29 or newer, and the ConfigMap and
-# the Secret of docs/operation/a-relay.md. Put in your images, and the node's command and storage.
+# the Secret of docs/kubernetes.md#a-relay. Put in your images, and the node's command and storage.
 apiVersion: v1
 kind: Service
 metadata:

@@ -33,5 +33,5 @@ function prepare() {
   // Without the flag, the second npm installs a link to the clone. The first one deletes the clone,
   // and reports success.
   if (isGlobal && env._PACOTE_NO_PREPARE_ !== undefined && env.npm_config_install_links !== 'true')
-    throw new Error('from a git URL, npm needs one more flag. Run: npm install -g --install-links URL');
+    throw new Error('from a git URL, npm needs one more flag. Run: npm install -g --install-links --allow-git=all URL');
 }

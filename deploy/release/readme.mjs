@@ -14,11 +14,11 @@ To install it for all users, unpack it in /opt as root. Then make two links:
     ln -sfn /opt/quorumsign/bin/quorumsign /usr/bin/quorumsign
 
 monitoring/ has alert rules for Prometheus, and a dashboard for Grafana. The cosigners can also
-notify you by themselves: docs/operation/alerts.md.
+notify you by themselves: docs/monitoring.md.
 
 quorumsign.service is the unit for systemd. How to use it is in the repository:
-docs/operation/installing-as-a-service.md. quorumsign-relay.service is that of a relay:
-docs/operation/a-relay.md. LICENSE is the license of Quorumsign.
+docs/separate-administrators.md#the-service. quorumsign-relay.service is that of a relay:
+docs/nodes.md#the-relay. LICENSE is the license of Quorumsign.
 Those of the packages in program/node_modules are in their directories.
 `;
 }

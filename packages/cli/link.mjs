@@ -1,4 +1,4 @@
-// Links the compiled program and its libraries into dist/linked, which the launcher runs (ADR 43).
+// Links the compiled program and its libraries into dist/linked, which the launcher runs.
 // `node link.mjs [CHECKOUT]`, after the compiler.
 
 import { realpathSync, statSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// docs/operation/a-relay.md. The validator keeps one node, on the machine of the cosigner alpha. So the
+// docs/nodes.md#the-relay. The validator keeps one node, on the machine of the cosigner alpha. So the
 // relay lives beside a cosigner, and no second sentry hides a missed vote. Each row needs those before it.
 
 import { equal, match, notEqual } from 'node:assert/strict';

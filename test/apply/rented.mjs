@@ -1,4 +1,4 @@
-// Machines as people rent them (docs/operation/machines.md). This cluster serves no node.
+// Machines as people rent them (docs/install.md#the-machines). This cluster serves no node.
 
 import { deepEqual, equal, match, notEqual, throws } from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

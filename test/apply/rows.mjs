@@ -1,4 +1,4 @@
-// The jobs of docs/operation/one-file.md. `goal` is the most commands and edits that each may take.
+// The jobs of docs/cluster-file.md. `goal` is the most commands and edits that each may take.
 
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -16,6 +16,7 @@ import { fromHosts, OWN_ADDRESS, until } from './hosts.mjs';
 import { operations } from './operations.mjs';
 import { Operator } from './operator.mjs';
 import { previousRelease } from './previous-release.mjs';
+import { asInTheReadme } from './readme.mjs';
 import { RELAY_ROWS } from './relay.mjs';
 import { rented } from './rented.mjs';
 import { WHOLE_LIFE } from './whole-life.mjs';
@@ -39,7 +40,8 @@ async function move({ net, hosts, operator, archive }) {
     blocksOf('README.md').find(({ language }) => language === 'yaml').text,
   );
   operator.edit((file) => {
-    Object.assign(file, { release: archive, sshConfig: hosts.sshConfig });
+    // These two sentries are on no host. `readme.mjs` takes the same steps with the relay and the alerts.
+    Object.assign(file, { release: archive, sshConfig: hosts.sshConfig, relays: undefined, notify: undefined });
     Object.assign(file.chains[0], chain);
     for (const [at, cosigner] of cosigners.entries()) Object.assign(file.cosigners[at], cosigner);
   });
@@ -48,11 +50,11 @@ async function move({ net, hosts, operator, archive }) {
   const applied = await operator.types(...page.args('cluster apply'), '--yes');
   for (const name of NAMES) match(applied, new RegExp(`${name}-epoch-1.*every key share fits`));
   equal((await operator.status()).chains[0].pause.cause, 'standby');
-  await operator.looks(...page.args('status'));
+  page.next('notify test');
+  await operator.looks('status');
   await net.end('node0');
   cpSync(join(net.home(0), 'data/priv_validator_state.json'), join(operator.desk, 'priv_validator_state.json'));
   const resumed = operator.types(...page.args('resume'), '--yes');
-  page.end();
   // The node starts when the command says so, while the backups are fetched.
   await Promise.race([resumed, until('the answer of resume', () => operator.screen.all.includes('next step now'))]);
   renameSync(net.keyFile, `${net.keyFile}.moved`);
@@ -171,7 +173,7 @@ async function twoAdministrators({ operator }) {
   await operator.apply();
 }
 
-/** Another cluster, made by hand as docs/operation/installing-as-a-service.md has it. It serves no node. */
+/** Another cluster, made by hand as docs/separate-administrators.md#the-service has it. It serves no node. */
 async function takeOver({ hosts, state, releases }) {
   const previous = releases['0.4.0'];
   if (previous.folder === undefined) return console.log(`!! SKIPPED the upgrade from 0.4.0: ${previous.reason}`);
@@ -211,6 +213,7 @@ async function takeOver({ hosts, state, releases }) {
 export const MOVE = { what: 'move a validator, and set up backups', play: move, goal: [3, 1], mayMiss: true };
 
 const ROWS = [
+  { what: "move behind a relay, by the README's steps", play: asInTheReadme, hasNoChain: true },
   { what: 'add a chain with an existing key', play: addChain, goal: [2, 1] },
   { what: 'rotate a consensus key', play: rotate, goal: [2, 0] },
   { what: 'renew the certificates', play: renew, goal: [1, 0] },

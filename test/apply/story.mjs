@@ -72,7 +72,7 @@ try {
     'rpc.laddr': net.rpcUrl().replace('http://127.0.0.1', 'tcp://0.0.0.0'),
   });
   const rows = chooseRows(given.only)[given.story];
-  if (rows.length === 0 || rows.some(({ hasNoChain }) => !hasNoChain)) {
+  if (rows.some(({ hasNoChain }) => !hasNoChain) || given.only?.some((text) => MOVE.what.includes(text))) {
     await net.start(net.nodes.filter((at) => at !== SENTRIES[1]));
     await until('the first blocks', async () => (await net.height()) >= 2);
     await play(MOVE);

@@ -1,4 +1,4 @@
-// docs/operation/when-too-few-are-left.md: a rehearsal, and then two of three disks are lost.
+// docs/recovery.md: a rehearsal, and then two of three disks are lost.
 
 import { equal, match } from 'node:assert/strict';
 import { isVoting } from '../support/chain/outcome.mjs';

@@ -1,6 +1,6 @@
 // Measures what a validator gets: CometBFT's own client asks clusters of real processes for votes,
 // and beside them the yardstick, Horcrux and a one-key signer.
-// `--quick` only shows that it runs. `--report`: also writes its part of docs/report. Results are in
+// `--quick` only shows that it runs. `--report`: also writes its part of docs/performance.md. Results are in
 // bench-results/bench.json.
 // Goals depend on the machine, so they are printed, not checked. The exit code is 1 at a wrong
 // signature, a double sign, or a measurement that could not be made.

@@ -30,7 +30,11 @@ export function writeReport(rows, isQuick) {
       ...sizes.map(sizeCells),
     ]),
     signers: table(['Quorumsign', 'bare', 'one key', 'Horcrux'], timed.filter(hasPeer)),
-    starts: table(['Quorumsign'], starts),
+    // The manual is of today's product, so it leaves the older release's figures out.
+    starts: table(
+      ['Quorumsign'],
+      starts.map((row) => row.alone ?? row),
+    ),
     overload: table(['Quorumsign'], alone),
     relay: table(['Quorumsign'], relayed),
     work: table(['Quorumsign', 'bare'], counts),

@@ -7,13 +7,13 @@ import { blocksOf } from '../support/pages.mjs';
 import { check } from '../support/suite.mjs';
 import { root } from './lab.mjs';
 
-const FOLDER = join(root, 'docs', 'nodes');
+const FOLDER = join(root, 'docs');
 
 export function documents(lab) {
   for (const page of readdirSync(FOLDER).filter((name) => name.endsWith('.md'))) {
-    const blocks = blocksOf(`docs/nodes/${page}`).filter(({ language }) => language === 'sh tested');
+    const blocks = blocksOf(`docs/${page}`).filter(({ language }) => language === 'sh tested');
     if (blocks.length === 0) continue;
-    console.log(`\ncommands of docs/nodes/${page}`);
+    console.log(`\ncommands of docs/${page}`);
     const cwd = lab.path(`page-${page}`);
     mkdirSync(cwd);
     for (const { text: block } of blocks) {

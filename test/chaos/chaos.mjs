@@ -8,7 +8,7 @@
 //   --minutes N      goes on with random scenarios for so long
 //   --may-miss       late votes do not fail the run; for a machine with other work
 //   --bug            cosigners report a mark as written before it is; the judges must see a double sign
-//   --report         writes its part of docs/report, in about 20 minutes
+//   --report         writes its part of docs/performance.md, in about 20 minutes
 //   --section NAME   with --report: prints only this part
 
 import { SCENARIOS } from '@quorumsign/testkit/chaos';

@@ -49,8 +49,8 @@ export async function writeReport({ names, rounds, seed }) {
     rows.push(...summed(outcomes, shown).map((outcome) => [title, ...cellsOf(outcome, on)]));
     paragraphs.push(...findings.map((each) => `**\`${name}\`: ${each}**`), ...notes.map((each) => `${title}:${each}`));
     if (drawing !== undefined) {
-      files.set(`${name}.svg`, drawing);
-      paragraphs.push(`![The time of each vote while ${scenarios[0].event}](${name}.svg)`);
+      files.set(`images/${name}.svg`, drawing);
+      paragraphs.push(`![The time of each vote while ${scenarios[0].event}](images/${name}.svg)`);
     }
   }
   const table = rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n');

@@ -1,4 +1,4 @@
-// The cosigners make a key together (docs/operation/a-key-that-nobody-has.md). A transaction makes
+// The cosigners make a key together (docs/move-in.md#a-new-validator). A transaction makes
 // it the fourth validator of a running chain. Then it signs, also with only t cosigners.
 
 import { equal, match } from 'node:assert/strict';

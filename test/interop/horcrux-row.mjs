@@ -1,5 +1,5 @@
 // Three real Horcrux processes sign on a chain. Their shards become the shares of our cosigners,
-// which sign on and get new shares. The steps are those of docs/operation/from-horcrux.md.
+// which sign on and get new shares. The steps are those of docs/move-in.md#from-horcrux.
 
 import { match, ok } from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';

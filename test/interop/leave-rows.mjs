@@ -1,5 +1,5 @@
 // A key file is split and destroyed on a chain with vote extensions. Then the validator leaves to a
-// plain node, or to Horcrux (docs/by-hand/leaving.md).
+// plain node, or to Horcrux (docs/separate-administrators.md#leaving).
 
 import { equal, notEqual } from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync } from 'node:fs';

@@ -1,5 +1,5 @@
 // Two of three disks are gone under a running chain. The steps of
-// docs/by-hand/recovering.md bring the validator back into the blocks, without evidence.
+// docs/separate-administrators.md#a-recovery bring the validator back into the blocks, without evidence.
 // The floor comes from the chain.
 
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

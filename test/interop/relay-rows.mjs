@@ -1,4 +1,4 @@
-// Rows in which the validator has one node, and reaches it through a relay (docs/nodes/relay.md). No second
+// Rows in which the validator has one node, and reaches it through a relay (docs/nodes.md#the-relay). No second
 // sentry can hide a lost vote.
 
 import { deepEqual, equal, match, ok } from 'node:assert/strict';

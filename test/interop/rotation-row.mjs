@@ -1,5 +1,5 @@
 // The validator replaces its consensus key twice, by transactions of the kvstore application
-// (docs/operation/a-new-consensus-key.md). Each time the leader is killed in the last height of the
+// (docs/keys.md). Each time the leader is killed in the last height of the
 // old key: first after its prevote, then after its precommit. So a sentry asks for the key on a
 // cosigner that it has asked nothing yet. No height may be missed.
 

@@ -1,6 +1,6 @@
 // A cluster stands by while the old signer signs, and takes over with `resume`
-// (docs/operation/moving-a-validator.md). Then the old signer comes back, and the cluster pauses
-// (docs/operation/a-second-signer.md).
+// (docs/move-in.md). Then the old signer comes back, and the cluster pauses
+// (docs/pausing.md#a-second-signer).
 
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict';
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';

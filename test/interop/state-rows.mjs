@@ -1,5 +1,5 @@
 // The README's move, with the old signer's state file: on a chain that halts without this validator,
-// and back again with `pause` (docs/operation/pausing-and-resuming.md).
+// and back again with `pause` (docs/pausing.md).
 
 import { equal, match } from 'node:assert/strict';
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';

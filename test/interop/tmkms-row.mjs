@@ -1,5 +1,5 @@
-// A real tmkms signs on a chain. Its key moves to a cluster (docs/operation/moving-a-validator.md),
-// and from there back to tmkms (docs/by-hand/leaving.md).
+// A real tmkms signs on a chain. Its key moves to a cluster (docs/move-in.md),
+// and from there back to tmkms (docs/separate-administrators.md#leaving).
 // tmkms serves the first sentry, and the cluster serves both. Vote extensions are off, because
 // tmkms 0.15.0 leaves their signature out of its answer.
 

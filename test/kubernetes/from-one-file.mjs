@@ -1,4 +1,4 @@
-// The events of "From one file" in docs/operation/kubernetes.md.
+// The jobs of docs/kubernetes.md that use the cluster file.
 
 import { deepEqual, equal, match } from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -4,7 +4,7 @@
 // `npm run test:kubernetes`. `--only TEXT`: only the events with this text, after the installation.
 // `--only 'no event'`: only the installation.
 // `--keep`: leaves the folder with all logs. `--by-hand`: only the nodes and the chain, to try the
-// documentation (docs/operation/kubernetes.md) there.
+// documentation (docs/kubernetes.md) there.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';

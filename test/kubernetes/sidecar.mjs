@@ -1,4 +1,4 @@
-// "In Kubernetes" of docs/operation/a-relay.md, with the files of deploy/kubernetes. The sentries outside
+// docs/kubernetes.md#a-relay, with the files of deploy/kubernetes. The sentries outside
 // the cluster are stopped, so these events come last.
 
 import { deepEqual, doesNotMatch } from 'node:assert/strict';

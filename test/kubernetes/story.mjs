@@ -291,7 +291,7 @@ async function loseVolume(name) {
   await until(`${name} to say at its fourth start that it must be replaced`, isOut);
 }
 
-/** As "In pods" of docs/by-hand/README.md has it. */
+/** As docs/kubernetes.md#too-many-volumes-are-lost has it. */
 async function replace(name) {
   const others = COSIGNERS.filter((each) => each !== name);
   const [first] = others;

@@ -1,14 +1,14 @@
-// Says which suite runs each shell block of the README, the tutorial and the move.
+// Says which suite runs each shell block of the README and the tutorial, and the move of separate administrators.
 // `test/unit/pages.test.ts` fails for a block that has no place here.
 
 import { deepEqual, ok } from 'node:assert/strict';
 import { blocksOf, isShell } from '../support/pages.mjs';
 
 export const PROCEDURES = {
-  install: { page: 'README.md', section: 'Install, run, test', suite: 'installs' },
+  install: { page: 'README.md', section: 'Install', suite: 'installs' },
   realCluster: { page: 'README.md', section: 'A real cluster', suite: 'apply' },
   oneMachine: { page: 'docs/tutorial.md', section: 'On one machine', suite: 'manual' },
-  moveByHand: { page: 'docs/by-hand/a-new-cluster.md', section: 'The steps', suite: 'manual' },
+  moveByHand: { page: 'docs/separate-administrators.md', section: 'A new cluster', suite: 'manual' },
 };
 
 /** Whole blocks without their comments, each with its reason. A block that is edited is no longer excused. */

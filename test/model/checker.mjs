@@ -22,7 +22,7 @@ const SAFETY_VIOLATED = 12;
 const LIVENESS_VIOLATED = 13;
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const specifications = join(root, 'docs', 'internals', 'model');
+const specifications = import.meta.dirname;
 const cache = join(root, 'node_modules', '.cache', 'model');
 const jar = join(cache, 'tlatools-1.1.0.jar');
 

@@ -23,7 +23,7 @@ const ONE_PAUSE = { beginsHeld: true, pauses: 1 };
 const ONE_LIAR = { ...ONE_PAUSE, threshold: 3, margin: 1, liars: 1 };
 const ONE_AWAY = { threshold: 3, margin: 1, resumes: 0, invariants: ['NeverPaused'] };
 const CORRECTED = { ...ONE_PAUSE, ...SLOW, corrections: true };
-/** Neither invariant needs these. `docs/internals/permission.md` says what each is for. */
+/** Neither invariant needs these. `core/src/signing/holds/README.md` says what each is for. */
 const EXTRAS = ['holds at once', 'still held itself', 'HELD_AGAIN', 'offers only after an answer', 'offers expire'];
 
 const without = (rule, bounds = {}) => ({ name: `no "${rule}"`, without: [rule], ...bounds });

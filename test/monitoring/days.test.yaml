@@ -15,7 +15,7 @@ tests:
           - exp_labels: { severity: warning, priority: normal, chain: c, node: "tcp://down:1" }
             exp_annotations:
               summary: "No cosigner serves tcp://down:1 of c"
-              runbook: docs/operation/runbook.md#nodenotserved
+              runbook: docs/problems.md#nodenotserved
       - { eval_time: 10m, alertname: QuorumsignSecondSigner }
       - { eval_time: 23h, alertname: QuorumsignLongStandby }
       - eval_time: 24h10m
@@ -24,7 +24,7 @@ tests:
           - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "The cluster has stood by for c for a day, and signs nothing. Finish the move: quorumsign resume"
-              runbook: docs/operation/runbook.md#longstandby
+              runbook: docs/problems.md#longstandby
   - name: a pause only warns, and a share of another key is critical
     interval: 1m
     input_series:
@@ -37,13 +37,13 @@ tests:
           - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "An operator has paused c. The cluster signs nothing until quorumsign resume"
-              runbook: docs/operation/runbook.md#paused
+              runbook: docs/problems.md#paused
       - eval_time: 4m
         alertname: QuorumsignChainHeld
         exp_alerts:
           - exp_labels: { severity: critical, priority: normal, chain: d, validator: A, cause: wrong-key }
             exp_annotations:
               summary: "A cosigner does not sign d (wrong-key): quorumsign status says what to do"
-              runbook: docs/operation/runbook.md#chainheld
+              runbook: docs/problems.md#chainheld
       - { eval_time: 10m, alertname: QuorumsignPaused }
       - { eval_time: 10m, alertname: QuorumsignChainHeld }

@@ -41,14 +41,14 @@ tests:
           - exp_labels: { severity: warning, job: q, peer: gamma }
             exp_annotations:
               summary: Others have no connection with gamma
-              runbook: docs/operation/runbook.md#cosignergone
+              runbook: docs/problems.md#cosignergone
       - eval_time: 8m
         alertname: QuorumsignCosignerDown
         exp_alerts:
           - exp_labels: { severity: warning, job: q, instance: gamma }
             exp_annotations:
               summary: The cosigner at gamma does not answer Prometheus
-              runbook: docs/operation/runbook.md#cosignerdown
+              runbook: docs/problems.md#cosignerdown
       - { eval_time: 8m, alertname: QuorumsignCannotSign }
       - { eval_time: 8m, alertname: QuorumsignAllCosignersDown }
 
@@ -65,7 +65,7 @@ tests:
           - exp_labels: { severity: warning, job: r, instance: broken }
             exp_annotations:
               summary: The relay at broken cannot load its relay.yaml, and may not start again. Its log says why
-              runbook: docs/operation/runbook.md#relayconfig
+              runbook: docs/problems.md#relayconfig
 
   - name: no cosigner is ready and votes are lost, beside a healthy cluster in the same job and on the same chain
     interval: 15s
@@ -83,21 +83,21 @@ tests:
           - exp_labels: { severity: critical, priority: normal, chain: c, validator: A, cause: no-quorum }
             exp_annotations:
               summary: "No votes are signed on c (no-quorum): quorumsign status says what to do"
-              runbook: docs/operation/runbook.md#novotes
+              runbook: docs/problems.md#novotes
       - eval_time: 2m
         alertname: QuorumsignCannotSign
         exp_alerts:
           - exp_labels: { severity: critical, job: q }
             exp_annotations:
               summary: "No cosigner can sign: quorumsign status says why"
-              runbook: docs/operation/runbook.md#cannotsign
+              runbook: docs/problems.md#cannotsign
       - eval_time: 2m
         alertname: QuorumsignVotesLost
         exp_alerts:
           - exp_labels: { severity: critical, priority: normal, job: q, chain: c, result: failed }
             exp_annotations:
               summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT"
-              runbook: docs/operation/runbook.md#voteslost
+              runbook: docs/problems.md#voteslost
 
   - name: cosigners of an older release, which have no quorumsign_silence, are not ready and then gone
     interval: 15s
@@ -110,14 +110,14 @@ tests:
           - exp_labels: { severity: critical, job: q }
             exp_annotations:
               summary: "No cosigner can sign: quorumsign status says why"
-              runbook: docs/operation/runbook.md#cannotsign
+              runbook: docs/problems.md#cannotsign
       - eval_time: 9m
         alertname: QuorumsignNotScraped
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: "Prometheus sees no cosigner. Start them, or correct its targets"
-              runbook: docs/operation/runbook.md#notscraped
+              runbook: docs/problems.md#notscraped
 
   - name: one cosigner is cut off while the others sign, and each has a job of its own
     interval: 15s
@@ -135,7 +135,7 @@ tests:
           - exp_labels: { severity: warning, job: alpha, instance: alpha }
             exp_annotations:
               summary: "A cosigner cannot sign. If another one fails too, blocks may be missed"
-              runbook: docs/operation/runbook.md#cosignernotready
+              runbook: docs/problems.md#cosignernotready
 
   - name: every vote is refused, and one cosigner has not seen it yet
     interval: 15s
@@ -151,7 +151,7 @@ tests:
           - exp_labels: { severity: critical, priority: normal, chain: c, validator: A, cause: refused }
             exp_annotations:
               summary: "No votes are signed on c (refused): quorumsign status says what to do"
-              runbook: docs/operation/runbook.md#novotes
+              runbook: docs/problems.md#novotes
       - { eval_time: 4m, alertname: QuorumsignNoVotes }
 
   - name: all targets of one cluster are gone, beside a healthy cluster
@@ -168,7 +168,7 @@ tests:
           - exp_labels: { severity: critical, chain: c, validator: A, cause: all-down }
             exp_annotations:
               summary: "No cosigner of c answers, so probably no votes are signed. Start them"
-              runbook: docs/operation/runbook.md#allcosignersdown
+              runbook: docs/problems.md#allcosignersdown
       - { eval_time: 1h, alertname: QuorumsignAllCosignersDown, exp_alerts: *down }
 
   - name: a quick rolling restart makes every cosigner miss the same scrape
@@ -213,7 +213,7 @@ tests:
           - exp_labels: { severity: warning, priority: normal, chain: c, node: "tcp://two:1" }
             exp_annotations:
               summary: "No cosigner serves tcp://two:1 of c"
-              runbook: docs/operation/runbook.md#nodenotserved
+              runbook: docs/problems.md#nodenotserved
 
   - name: a peer sends its first bad share, and is refused for a moment
     interval: 15s
@@ -228,14 +228,14 @@ tests:
           - exp_labels: { severity: critical, job: q, culprit: gamma }
             exp_annotations:
               summary: "gamma sent a wrong share of a signature. Look whether somebody else controls it"
-              runbook: docs/operation/runbook.md#badshares
+              runbook: docs/problems.md#badshares
       - eval_time: 3m
         alertname: QuorumsignCosignerRefused
         exp_alerts:
           - exp_labels: { severity: critical, job: q, peer: gamma }
             exp_annotations:
               summary: "gamma came back on an older disk and is refused. It has to be replaced"
-              runbook: docs/operation/runbook.md#cosignerrefused
+              runbook: docs/problems.md#cosignerrefused
 
   - name: a full disk, slow signatures and a leader that changes every minute
     interval: 1m
@@ -253,7 +253,7 @@ tests:
           - exp_labels: { severity: critical, job: q }
             exp_annotations:
               summary: A node may be racing ahead of its chain. quorumsign status names the chain and the nodes
-              runbook: docs/operation/runbook.md#heights
+              runbook: docs/problems.md#heights
       - { eval_time: 3m, alertname: QuorumsignWillHurt }
       - { eval_time: 3m, alertname: QuorumsignSlow }
       - { eval_time: 3m, alertname: QuorumsignLeaderChanges }
@@ -263,21 +263,21 @@ tests:
           - exp_labels: { severity: warning, job: q, kind: disk }
             exp_annotations:
               summary: "A warning about: disk. quorumsign status says what to do"
-              runbook: docs/operation/runbook.md#willhurt
+              runbook: docs/problems.md#willhurt
       - eval_time: 15m
         alertname: QuorumsignSlow
         exp_alerts:
           - exp_labels: { severity: warning, priority: normal, job: q, chain: c }
             exp_annotations:
               summary: "Signatures for c are slow: quorumsign doctor"
-              runbook: docs/operation/runbook.md#slow
+              runbook: docs/problems.md#slow
       - eval_time: 15m
         alertname: QuorumsignLeaderChanges
         exp_alerts:
           - exp_labels: { severity: warning, job: q }
             exp_annotations:
               summary: "The leader changes again and again. Look at the network between the cosigners: quorumsign doctor"
-              runbook: docs/operation/runbook.md#leaderchanges
+              runbook: docs/problems.md#leaderchanges
 
   - name: two elections just after the first scrape do not count as six
     interval: 15s
@@ -303,7 +303,7 @@ tests:
           - exp_labels: { severity: warning, job: q, instance: alpha }
             exp_annotations:
               summary: "The cosigner at alpha has no current backup: quorumsign status says what to do"
-              runbook: docs/operation/runbook.md#nobackup
+              runbook: docs/problems.md#nobackup
 
   - name: a bad entry of a chain that is not served, and of one that keeps its settings
     interval: 15s
@@ -317,7 +317,7 @@ tests:
           - exp_labels: { severity: critical, job: q, chain: c }
             exp_annotations:
               summary: "A cosigner does not serve c: quorumsign status says which, and why"
-              runbook: docs/operation/runbook.md#chainnotserved
+              runbook: docs/problems.md#chainnotserved
 
   - name: a second signer, which two cosigners report
     interval: 15s
@@ -332,7 +332,7 @@ tests:
           - exp_labels: { severity: critical, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "A second signer has the key of c, so the cluster has paused. Stop that signer: quorumsign status says more"
-              runbook: docs/operation/runbook.md#secondsigner
+              runbook: docs/problems.md#secondsigner
       - { eval_time: 3m, alertname: QuorumsignSecondSigner }
 
   - name: three cosigners see the same misses, and one of them goes blind meanwhile
@@ -352,7 +352,7 @@ tests:
           - exp_labels: { severity: critical, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "The last 6 blocks of c lack the validator's vote: quorumsign explain HEIGHT"
-              runbook: docs/operation/runbook.md#missingblocks
+              runbook: docs/problems.md#missingblocks
       - { eval_time: 4m, alertname: QuorumsignMissingBlocks }
       - { eval_time: 10m, alertname: QuorumsignNoLiveEndpoint }
 
@@ -374,7 +374,7 @@ tests:
           - exp_labels: { severity: critical, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "Over a tenth of the blocks of c lack the validator's vote: quorumsign status names the heights"
-              runbook: docs/operation/runbook.md#missrate
+              runbook: docs/problems.md#missrate
 
   - name: the validator leaves the active set, and then its endpoints fail
     interval: 1m
@@ -390,7 +390,7 @@ tests:
           - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "The validator is not in the active set of c: quorumsign status says why, if the chain tells"
-              runbook: docs/operation/runbook.md#notinactiveset
+              runbook: docs/problems.md#notinactiveset
       - { eval_time: 9m, alertname: QuorumsignNoLiveEndpoint }
       - { eval_time: 12m, alertname: QuorumsignNotInActiveSet }
       - eval_time: 12m
@@ -399,7 +399,7 @@ tests:
           - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "No RPC endpoint of c shows new blocks, so missed blocks and a second signer go unseen"
-              runbook: docs/operation/runbook.md#noliveendpoint
+              runbook: docs/problems.md#noliveendpoint
 
   - name: the disk of a cosigner hangs while no chain is asked
     interval: 15s
@@ -417,4 +417,4 @@ tests:
           - exp_labels: { severity: warning, job: q, member: beta, cause: disk }
             exp_annotations:
               summary: "beta is too slow for the chains (disk). Look at its machine, and stop no other cosigner"
-              runbook: docs/operation/runbook.md#cosignersick
+              runbook: docs/problems.md#cosignersick

@@ -1,4 +1,4 @@
-// One mutation for each safety rule of docs/internals/safety.md: the code that keeps the rule, the
+// One mutation for each safety rule of docs/safety.md: the code that keeps the rule, the
 // code without the rule, and the test that must then fail.
 
 import { CLUSTER_FILE_MUTANTS } from './cluster-file.mjs';

@@ -1,5 +1,5 @@
 // The real files of a 2-of-3 Horcrux cluster become a cluster of ours, with the commands that an
-// operator types (docs/operation/from-horcrux.md). Its cosigners sign for the same validator, and
+// operator types (docs/move-in.md#from-horcrux). Its cosigners sign for the same validator, and
 // nothing that Horcrux can have signed. Then they get new shares, and one of them dies.
 
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Life with 33 chains and encrypted shares (docs/operation/many-chains.md), while one of them votes:
+// Life with 33 chains and encrypted shares (docs/chains.md), while one of them votes:
 // a start beside a damaged share, a chain that is removed at one cosigner after the other, the leader
 // first, and then for good. Exit code 0 only if no vote was missed, refused or signed twice.
 

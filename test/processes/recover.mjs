@@ -1,5 +1,5 @@
 // Too few stores are left: one machine is gone, and another one has lost its disk but for a backup
-// of its shares. The steps of docs/by-hand/recovering.md bring the validator back.
+// of its shares. The steps of docs/separate-administrators.md#a-recovery bring the validator back.
 // Then the third cosigner is replaced. An old home that comes back meanwhile ends.
 //
 // The members have changed before. So the files of the first day do not name all of them.

@@ -1,4 +1,4 @@
-// The servers and feeds of one check. Feeds log in as the user of docs/operation/redis.md.
+// The servers and feeds of one check. Feeds log in as the user of docs/monitoring.md#redis.
 
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -88,9 +88,9 @@ async function checkStream(what) {
   );
 }
 
-/** Runs the program of docs/operation/redis.md while the two nodes of the validator disagree. */
+/** Runs the program of docs/monitoring.md#redis while the two nodes of the validator disagree. */
 async function checkConsumer() {
-  const code = blocksOf('docs/operation/redis.md').find(({ language }) => language === 'js').text;
+  const code = blocksOf('docs/monitoring.md').find(({ language }) => language === 'js').text;
   const file = join(root, 'test', 'redis', `.consumer-${process.pid}.mjs`);
   writeFileSync(file, code.replace('127.0.0.1:6379', `:${PASSWORD}@127.0.0.1:${server.port}`));
   const child = spawn(process.execPath, [file], { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -16,9 +16,9 @@ export function install(product) {
   return installOnce(`${product}-${version}`, (made) => fromConda(made, `${product}-server=${version}`));
 }
 
-/** The user of docs/operation/redis.md, as arguments of a server. */
+/** The user of docs/monitoring.md#redis, as arguments of a server. */
 export function userOfTheManual(password) {
-  const page = readFileSync(join(root, 'docs/operation/redis.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/monitoring.md'), 'utf8');
   const [, rules] = /^ *ACL SETUSER (.*)$/m.exec(page);
   return ['--user', ...rules.replace('PASSWORD', password).split(' ')];
 }

@@ -4,10 +4,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export const FOLDER = join(import.meta.dirname, '..', '..', 'docs', 'report');
+export const FOLDER = join(import.meta.dirname, '..', '..', 'docs');
 
 /** @param {Record<string, string>} figures - Markdown, by the name of its place */
-export function writeFigures(figures, file = join(FOLDER, 'README.md')) {
+export function writeFigures(figures, file = join(FOLDER, 'performance.md')) {
   let page = readFileSync(file, 'utf8');
   for (const [name, text] of Object.entries(figures)) {
     const opening = `<!-- figures: ${name} -->`;

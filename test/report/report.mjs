@@ -1,4 +1,4 @@
-// Measures the figures of docs/report/README.md, and writes them there: `npm run report`. Give it the
+// Measures the figures of docs/performance.md, and writes them there: `npm run report`. Give it the
 // machine for an hour, as root. A part that fails does not keep the next from running.
 
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Runs each recipe of docs/operation/secret-stores.md from the page, with the programs in PATH.
+// Runs each recipe of docs/backups.md#secret-stores from the page, with the programs in PATH.
 // Only two paths differ from the page: the home, and the place of the program.
 //
 // alpha has its passphrase in the store, and 2 of 2 sign. So each signature needs alpha's share.
@@ -12,10 +12,10 @@ import { blocksOf } from '../support/pages.mjs';
 import { onEnd, pass, skip, suite, temporaryDirectory, test } from '../support/suite.mjs';
 import { run, STORES } from './stores.mjs';
 
-const page = readFileSync(join(root, 'docs', 'operation', 'secret-stores.md'), 'utf8');
+const page = readFileSync(join(root, 'docs', 'backups.md'), 'utf8');
 const sections = new Map(page.split(/^#+ /m).map((text) => [text.slice(0, text.indexOf('\n')), text]));
 const block = (heading, kind) => new RegExp(`^\`\`\`${kind}\n(.*?)^\`\`\``, 'ms').exec(sections.get(heading))[1];
-const makeSecret = blocksOf('docs/by-hand/a-new-cluster.md').find(({ text }) => text.includes('keys init')).text;
+const makeSecret = blocksOf('docs/separate-administrators.md').find(({ text }) => text.includes('keys init')).text;
 const PATH = [join(root, 'node_modules', '.bin'), process.env.PATH].join(delimiter);
 const find = (program) =>
   PATH.split(delimiter)

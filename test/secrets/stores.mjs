@@ -1,4 +1,4 @@
-// The secret stores of docs/operation/secret-stores.md, on loopback. `open` starts one, and returns
+// The secret stores of docs/backups.md#secret-stores, on loopback. `open` starts one, and returns
 // the environment of the operator and of the cosigner, and a way to take the store away and back.
 
 import { execFile, spawn } from 'node:child_process';

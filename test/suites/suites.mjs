@@ -213,13 +213,13 @@ export const SUITES = [
   },
   {
     name: 'model',
-    shows: '[the safety argument in TLA+](../docs/internals/model.md)',
+    shows: '[the safety argument in TLA+](../test/model/README.md)',
     short: [400, "npm run model -- --only '2 of 3, two HRSs'"],
     long: [1800, 'npm run model'],
   },
   {
     name: 'simulate',
-    shows: '[whole clusters under seeds](../docs/internals/simulator.md)',
+    shows: '[whole clusters under seeds](../packages/testkit/src/simulator/README.md)',
     short: [600, 'npm run simulate -- --schedules 1000'],
     long: [14400, 'npm run simulate -- --schedules 100000'],
   },

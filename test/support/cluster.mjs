@@ -25,7 +25,7 @@ export class Cluster extends LocalCluster {
   /**
    * `nodes`: addresses that all cosigners dial. `nodesOf`: addresses by cosigner name. `floor`:
    * undefined for a key that never signed. `more`: further flags of `cluster create`. `heightJump`:
-   * see `docs/reference/configuration.md`. Most scripts ask for many more heights a second than a
+   * see `docs/settings.md`. Most scripts ask for many more heights a second than a
    * chain makes, so the default is the highest value. A script at a real chain's pace passes
    * `HEIGHT_JUMP`. `command`: how the program is run, default this checkout's. `owner`: number of
    * the user that `command` runs it as, if that is another one. `keyFlags`: all flags about the

@@ -1,4 +1,4 @@
-/** The tables of `docs/reference/formats.md`. */
+/** The tables of `docs/interfaces.md#formats`. */
 
 import { readFileSync } from 'node:fs';
 
@@ -9,7 +9,7 @@ export interface FormatRow {
   readonly isStated: boolean;
 }
 
-export const FORMATS_PAGE = readFileSync(new URL('../../docs/reference/formats.md', import.meta.url), 'utf8');
+export const FORMATS_PAGE = readFileSync(new URL('../../docs/interfaces.md', import.meta.url), 'utf8');
 
 /** By the title of the format. The last column is that of this release. */
 export const FORMAT_ROWS: ReadonlyMap<string, FormatRow> = new Map(

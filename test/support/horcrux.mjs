@@ -1,5 +1,5 @@
 // The real files of a 2-of-3 Horcrux cluster, and the commands that make a cluster of ours from
-// them (docs/operation/from-horcrux.md).
+// them (docs/move-in.md#from-horcrux).
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

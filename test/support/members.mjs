@@ -1,5 +1,5 @@
 // Changes the members of a running cluster, with the commands that an operator types on every
-// machine (docs/operation/changing-the-members.md).
+// machine (docs/members.md).
 
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -106,7 +106,7 @@ describe('the check of advice', () => {
     ["'see history --watch'", 'history has no --watch'],
     ["'quorumsign keys export --to ledger'", 'keys export --to cannot be ledger'],
     ["'give --forcefully as well'", 'no command has --forcefully'],
-    ["'read docs/operation/nothing.md'", 'no page: docs/operation/nothing.md'],
+    ["'read docs/nothing.md'", 'no page: docs/nothing.md'],
   ])('finds the planted fault in %s', (message, problem) => {
     expect(check(message)).toEqual([problem]);
   });

@@ -17,7 +17,7 @@ const PURE = [
   'packages/cli/src/cluster-file/relays/plan',
 ];
 
-const page = readFileSync(new URL('../../docs/internals/architecture.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/design.md', import.meta.url), 'utf8');
 const rows = [...page.matchAll(/^\| `([\w-]+)` \|.*\| ([\d,]+) \| (.*) \|$/gm)];
 const PACKAGES = rows.map(([, name]) => name);
 /** By package: those that it may import. */

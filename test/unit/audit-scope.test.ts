@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 const packages = fileURLToPath(new URL('../../packages', import.meta.url));
-const page = readFileSync(join(packages, '../docs/internals/audit-scope.md'), 'utf8');
+const page = readFileSync(join(packages, '../docs/assurance.md'), 'utf8');
 
 const sources = readdirSync(packages)
   .filter((name) => name !== 'testkit')

@@ -10,7 +10,7 @@ import { rowsFor } from '../chaos/sick/rows.mjs';
 
 it('each lasting fault can be made here, and the manual names it', () => {
   const faults = new Set(LASTING_SCENARIOS.map(({ fault }) => fault));
-  const page = readFileSync(new URL('../../docs/operation/rehearsing-sickness.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../packages/testkit/src/chaos/README.md', import.meta.url), 'utf8');
   expect(new Set(Object.keys(FAULTS))).toEqual(faults);
   expect([...faults].filter((fault) => !page.includes(`\`${fault}\``))).toEqual([]);
 });

@@ -15,10 +15,8 @@ function filesIn(folder: string): string[] {
 }
 
 const files = filesIn('');
-/** Decisions and the changelog name files as they were at that time. */
-const isHistory = (file: string) => file.startsWith('docs/adr/') || file === 'CHANGELOG.md';
 const texts = files
-  .filter((file) => /\.(md|ts|mjs|proto)$/.test(file) && !file.includes('/gen/') && !isHistory(file))
+  .filter((file) => /\.(md|ts|mjs|proto|yaml|service|txt)$/.test(file) && !file.includes('/gen/'))
   .map((file) => [file, readFileSync(join(root, file), 'utf8')] as const);
 
 function missing(pattern: RegExp, isThere: (file: string, found: string) => boolean): string[] {
@@ -40,12 +38,9 @@ function anchorsOf(page: string): string[] {
   );
 }
 
-it('every page is in an index', () => {
-  const indexes = ['docs/README.md', 'docs/adr/README.md', 'docs/nodes/README.md'];
-  const listed = indexes.flatMap((index) => {
-    const links = readFileSync(join(root, index), 'utf8').matchAll(/\]\(([^)#]+)\)/g);
-    return [...links].map(([, link = '']) => join(dirname(index), link));
-  });
+it('every page is in the index', () => {
+  const links = readFileSync(join(root, 'docs/README.md'), 'utf8').matchAll(/\]\(([^)#]+)\)/g);
+  const listed = [...links].map(([, link = '']) => join('docs', link));
   const pages = files.filter((file) => /^docs\/.*\.md$/.test(file));
   expect(pages.filter((page) => !listed.includes(page))).toEqual(['docs/README.md']);
   expect(listed.filter((file) => !files.includes(file))).toEqual([]);
@@ -75,9 +70,18 @@ describe('in documents and comments', () => {
     expect(missing(/\]\(((?:[\w./-]+\.md)?#[^)]+)\)/g, isThere)).toEqual([]);
   });
 
+  it('every page that a message, an alert or a comment names is there, with its anchor', () => {
+    const isThere = (file: string, found: string) => {
+      const [page = '', anchor] = found.split('#');
+      if (file === 'test/unit/advice.test.ts') return true;
+      return files.includes(page) && (anchor === undefined || anchorsOf(page).includes(anchor));
+    };
+    expect(missing(/(?<![\w/])(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g, isThere)).toEqual([]);
+  });
+
   it('every heading that is cited is there', () => {
-    const headings = readFileSync(join(root, 'docs/internals/protocol.md'), 'utf8');
-    expect(missing(/protocol\.md`?, '([^']+)'/g, (_, found) => headings.includes(`## ${found}\n`))).toEqual([]);
+    const headings = readFileSync(join(root, 'packages/core/src/signing/README.md'), 'utf8');
+    expect(missing(/signing\/README\.md`?, '([^']+)'/g, (_, found) => headings.includes(`## ${found}\n`))).toEqual([]);
   });
 });
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { VERSION } from '../../packages/cli/src/version.js';
 import { FORMAT_ROWS, FORMATS_PAGE } from '../support/formats-page.js';
 
-describe('docs/reference/formats.md', () => {
+describe('docs/interfaces.md#formats', () => {
   it('lists every format with the version that this release writes, and no other', () => {
     const listed = Object.fromEntries([...FORMAT_ROWS].map(([title, { version }]) => [title, version]));
     const known = Object.fromEntries(Object.values(FORMATS).map(({ title, version }) => [title, version]));

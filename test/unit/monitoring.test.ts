@@ -16,7 +16,7 @@ async function metricNames(more = ''): Promise<Set<string>> {
 }
 
 const RULES = 'deploy/helm/quorumsign/rules.yaml';
-const RUNBOOK = 'docs/operation/runbook.md';
+const RUNBOOK = 'docs/problems.md';
 
 it('every alert has a case for promtool in which it fires', () => {
   const alerts = [...read(RULES).matchAll(/- alert: (\w+)/g)].map(([, name]) => name);
@@ -27,23 +27,17 @@ it('every alert has a case for promtool in which it fires', () => {
   expect(unplayed.filter((name) => !new RegExp(`alertname: ${name}\\s+exp_alerts:`).test(cases))).toEqual([]);
 });
 
-it('every alert has a row in the runbook, and links to it', () => {
-  const rows = read(RUNBOOK).matchAll(/^\| <a id="(\w+)"><\/a>`(\w+)` \| [^|]+ \| [^|]+ \|$/gm);
-  const linksOfRows = [...rows].map(([, anchor, name]) => `Quorumsign${name} ${RUNBOOK}#${anchor}`);
+it('every alert links to its own row on the page of problems', () => {
+  const rows = read(RUNBOOK).matchAll(/<a id="(\w+)"><\/a>`(\w+)`/g);
+  const linksOfRows = [...rows].map(([, anchor, name]) => `${name} ${RUNBOOK}#${anchor}`);
   const [, ...alerts] = read(RULES).split('- alert: ');
   const links = alerts.map((rule) => `${/^\w+/.exec(rule)?.[0]} ${/^ +runbook: (\S+)$/m.exec(rule)?.[1]}`);
   expect(links.length).toBeGreaterThan(8);
   expect(links.sort()).toEqual(linksOfRows.sort());
 });
 
-it('every code has a cause, a next step and a row in the runbook', () => {
-  const rows =
-    read(RUNBOOK)
-      .split('## Findings, by code')[1]
-      ?.matchAll(/^\| `([a-z-]+)` \| [^|]+ \| [^|]+ \|$/gm) ?? [];
-  expect([...rows].map(([, code]) => code).sort()).toEqual(CHECKS.map(({ code }) => code).sort());
+it('every code has a next step', () => {
   expect(CHECKS.filter(({ next }) => next === '')).toEqual([]);
-  expect(CHECKS.filter(({ kind }) => kind && !read(RUNBOOK).includes(`kind \`${kind}\``))).toEqual([]);
 });
 
 it('the rules name only codes that exist, and ask for hiding only where the table hides', () => {
@@ -68,11 +62,5 @@ describe('every metric exists that is named in', () => {
     const named = [...read(path).matchAll(/\b((?:quorumsign|process)_[a-z_]+)\{/g)].map(([, name]) => name ?? '');
     expect(named.length).toBeGreaterThan(8);
     expect(named.filter((name) => !known.has(name))).toEqual([]);
-  });
-
-  it('docs/reference/status-and-metrics.md, and the other way round', async () => {
-    const own = [...(await metricNames())].filter((name) => name.startsWith('quorumsign_'));
-    const page = read('docs/reference/status-and-metrics.md');
-    expect(own.filter((name) => !page.includes(`\`${name.replace('_bucket', '')}\``))).toEqual([]);
   });
 });

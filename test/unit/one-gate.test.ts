@@ -1,4 +1,4 @@
-/** Nothing but the gate releases a chain or sets a floor (ADR 35). Each way to do either has a closed list of files. */
+/** Nothing but the gate releases a chain or sets a floor. Each way to do either has a closed list of files. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

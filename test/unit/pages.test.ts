@@ -22,19 +22,18 @@ const blocks = [...new Set(procedures.map(({ page }) => page))].flatMap((page) =
   commandsOf(page).map((block) => ({ page, ...block })),
 );
 
-it('each shell block of the README, the tutorial and the move is run, or is listed with a reason', () => {
+it('each shell block of the README and the tutorial is run, or is listed with a reason', () => {
   const isRun = (block: Place) =>
     procedures.some(({ page, section }) => page === block.page && section === block.section);
-  expect(blocks.filter((block) => !isRun(block) && !NOT_RUN.has(block.text))).toEqual([]);
+  const isWhole = ({ page }: Place) => ['README.md', 'docs/tutorial.md'].includes(page);
+  expect(blocks.filter((block) => isWhole(block) && !isRun(block) && !NOT_RUN.has(block.text))).toEqual([]);
   expect([...NOT_RUN.keys()].filter((listed) => !blocks.some(({ text }) => text === listed))).toEqual([]);
 });
 
 it('the shell blocks of every procedure name only commands and flags that exist', () => {
   const program = build(systemContext(), () => {});
-  const pages = ['docs/operation', 'docs/by-hand', 'docs/nodes'].flatMap((each) =>
-    readdirSync(path(each)).map((name) => `${each}/${name}`),
-  );
-  const problems = ['README.md', 'docs/tutorial.md', ...pages].flatMap((page) =>
+  const pages = readdirSync(path('docs')).flatMap((name) => (name.endsWith('.md') ? `docs/${name}` : []));
+  const problems = ['README.md', ...pages].flatMap((page) =>
     commandsOf(page)
       .flatMap(
         ({ text }) =>

@@ -1,4 +1,4 @@
-// What an operator does to upgrade or downgrade (docs/operation/stopping-and-upgrading.md).
+// What an operator does to upgrade or downgrade (docs/cluster-file.md#upgrades).
 
 /** @typedef {import('../support/cluster.mjs').Cluster} Cluster */
 

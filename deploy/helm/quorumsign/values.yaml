@@ -1,7 +1,7 @@
 # `quorumsign cluster create --helm DIR` writes the first two parts for your cluster.
-# docs/operation/kubernetes.md goes through it step by step.
+# docs/kubernetes.md goes through it step by step.
 
-# quorumsign.yaml of every cosigner, as docs/reference/configuration.md has it.
+# quorumsign.yaml of every cosigner, as docs/settings.md has it.
 config: {}
 
 cosigners:
@@ -38,7 +38,7 @@ storage:
   # Default: the storage class of the cluster.
   className: null
 
-# The requests are for a few chains, and docs/report/README.md has them for many.
+# The requests are for a few chains, and docs/performance.md has them for many.
 # One CPU and more make a change of passphrase or shares quicker.
 resources:
   requests: { cpu: 100m, memory: 160Mi }

@@ -1,5 +1,5 @@
 /**
- * The versions of everything that Quorumsign stores or sends (`docs/reference/formats.md`), and the
+ * The versions of everything that Quorumsign stores or sends (`docs/interfaces.md#formats`), and the
  * one problem for data of a newer release.
  *
  * A reader looks at the version before anything else, because the rest may have any shape. Data

@@ -15,6 +15,7 @@ import { TABLE } from './command-table/table.js';
 import { type CommandContext, type GlobalOptions, withoutControls } from './context.js';
 import { exitCodeOf } from './errors.js';
 import { addChainIdFlag, addFields, readFields, refuseUnreadVariables } from './flags.js';
+import { overview } from './help.js';
 import { VERSION } from './version.js';
 
 /**
@@ -41,8 +42,8 @@ export async function run(args: readonly string[], context: CommandContext): Pro
 export function build(context: CommandContext, end: (code: ExitCode) => void): Command {
   // Commander passes these settings on to each command below.
   const program = new Command('quorumsign')
-    .description('Threshold remote signer for Tendermint and CometBFT validators')
-    .version(VERSION, '--version', 'version of this program')
+    .description('A threshold remote signer for Tendermint and CometBFT validators')
+    .version(VERSION, '--version', 'print the version of this program')
     .exitOverride()
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('see quorumsign --help')
@@ -51,6 +52,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       writeErr: (words) => context.stderr.write(words),
     })
     .hook('preAction', (_program, command) => refuseUnreadVariables(command, context.environment));
+  program.helpInformation = () => overview(program);
   addFields(program, globalFields(context));
   const commands = new Map<string, Command>();
   for (const row of TABLE) {
@@ -61,6 +63,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       .command(second ?? first, { isDefault: row.isDefault === true })
       .description(row.about)
       .showHelpAfterError(`see quorumsign ${row.name} --help`);
+    if (row.example !== undefined) command.addHelpText('after', `\nExample:\n  quorumsign ${row.example}`);
     commands.set(row.name, command);
     addFields(command, fieldsOf(row));
     addChainIdFlag(command, fieldsOf(row));
@@ -73,21 +76,26 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
 function globalFields({ userDirectory }: CommandContext): Fields {
   const hasVariable = true;
   return {
-    home: text('dir', 'home of this cosigner', {
+    home: text('dir', "work in this cosigner's home, and not with cluster.yaml", {
       hasVariable,
       ...(userDirectory !== undefined && { default: join(userDirectory, '.quorumsign') }),
     }),
-    output: text('form', 'form of answers', { hasVariable, short: 'o', choices: ['text', 'json'], default: 'text' }),
-    logLevel: text('level', 'lowest level that is logged; default as in quorumsign.yaml', {
+    output: text('form', 'print answers as text or json', {
+      hasVariable,
+      short: 'o',
+      choices: ['text', 'json'],
+      default: 'text',
+    }),
+    logLevel: text('level', 'log from this level on; default as in quorumsign.yaml', {
       hasVariable,
       choices: LOG_LEVELS,
     }),
-    logFormat: text('format', 'form of log lines; default as in quorumsign.yaml', {
+    logFormat: text('format', 'log as json or text; default as in quorumsign.yaml', {
       hasVariable,
       choices: LOG_FORMATS,
     }),
     // It has no variable, because a leftover one would choose the passphrase of a new cluster.
-    offlinePassphraseFile: text('file', 'passphrase of the backup keys and the CA; - asks for it'),
+    offlinePassphraseFile: text('file', 'read the passphrase of the backup keys and the CA; - asks for it'),
     yes: flag('ask no questions; a passphrase is still needed', { short: 'y' }),
   };
 }
@@ -96,7 +104,9 @@ function fileFields({ where, withFile, leftToApply }: Row): Fields {
   const file = (about: string) => text('file', about, { short: 'f' });
   if (leftToApply !== undefined) return { file: file('says how cluster apply does this job') };
   if (withFile !== undefined) return { file: file(withFile.about), only: ONLY };
-  return where === undefined ? {} : { file: file('run it on the machines of this cluster.yaml'), only: ONLY };
+  return where === undefined
+    ? {}
+    : { file: file("the cluster's file; default ./cluster.yaml, unless this computer has a home"), only: ONLY };
 }
 
 function globalsOf(command: Command): GlobalOptions {
@@ -142,7 +152,10 @@ function fileOf(row: Row, command: Command, given: Values): string | undefined {
   const unless = row.leftToApply?.unless;
   const isNotForCluster = needsHome !== undefined || (unless !== undefined && unless in given);
   const meant = file ?? (isNotForCluster ? undefined : fileHere(command));
-  if (meant === undefined && only.length > 0) throw usageError('--only needs --file');
+  if (meant === undefined && only.length > 0)
+    throw usageError(
+      needsHome ? `${needsHome} works in one home, so give --home in place of --only` : '--only needs --file',
+    );
   return meant;
 }
 

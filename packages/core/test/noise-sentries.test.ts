@@ -1,6 +1,6 @@
 /**
  * Two sentries over `noise://`, and a cluster of three. Each sentry lets in only one peer id. These
- * are the two setups of docs/nodes/noise.md. The nodes' own time limits apply.
+ * are the two setups of docs/nodes.md#noise. The nodes' own time limits apply.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -58,7 +58,7 @@ it.each([
     expect.stringMatching(
       /^precommit of round 0: REFUSED for tcp:.*: height-regression: last signed height 900\. An earlier/,
     ),
-    expect.stringContaining('a-chain-begins-again.md'),
+    expect.stringContaining('chains.md#a-chain-begins-again'),
   ]);
 });
 
@@ -70,7 +70,7 @@ it.each([0.1, 5, 599])('explain never concludes "signed in time" if a node was r
 });
 
 it('explain names the reset also for a height that this cluster never signed', () => {
-  expect(storyOf(12n, [by('alpha', entry(0, refused()))]).verdicts.at(-1)).toContain('a-chain-begins-again.md');
+  expect(storyOf(12n, [by('alpha', entry(0, refused()))]).verdicts.at(-1)).toContain('chains.md#a-chain-begins-again');
 });
 
 it('explain does not blame the peers of a cosigner that stops', () => {
@@ -189,16 +189,16 @@ it('explain does not call a former member silent', async () => {
 
 it('knows a refusal by the mark from its code, and not from its words', () => {
   const told = (more: object) => storyOf(12n, [by('alpha', entry(0, { ...refused(), ...more }))]).verdicts.join();
-  expect(told({ reason: 'other words' })).toContain('a-chain-begins-again.md');
-  expect(told({ code: 'HELD' })).not.toContain('a-chain-begins-again.md');
+  expect(told({ reason: 'other words' })).toContain('chains.md#a-chain-begins-again');
+  expect(told({ code: 'HELD' })).not.toContain('chains.md#a-chain-begins-again');
 });
 
 it('knows that refusal by its words in a history of release 0.3.0, which has no codes', () => {
   const told = (reason: string) =>
     storyOf(12n, [by('alpha', entry(0, { ...refused(), reason, code: undefined }))]).verdicts.join();
-  expect(told('height-regression: last signed height 900')).toContain('a-chain-begins-again.md');
+  expect(told('height-regression: last signed height 900')).toContain('chains.md#a-chain-begins-again');
   expect(told('2 cosigners have signed other data at or above 12/0/prevote, or have a floor there')).toContain(
-    'a-chain-begins-again.md',
+    'chains.md#a-chain-begins-again',
   );
-  expect(told('the chain is paused')).not.toContain('a-chain-begins-again.md');
+  expect(told('the chain is paused')).not.toContain('chains.md#a-chain-begins-again');
 });

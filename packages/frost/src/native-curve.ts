@@ -1,5 +1,5 @@
 /**
- * The expensive curve operations of libsodium, in its native build (ADR 5). They give the same
+ * The expensive curve operations of libsodium, in its native build. They give the same
  * results as the WebAssembly build, in a fraction of the time.
  *
  * Operands pass through one block outside of the JavaScript heap, which is wiped after each call.

@@ -7,7 +7,7 @@
  * connection is lost, the pairs reserved for it are destroyed. So a cloned machine cannot use a
  * pair a second time, unless the same members meet again over the same connection.
  *
- * See `docs/internals/protocol.md`, 'Nonces'.
+ * See `core/src/signing/README.md`, 'Nonces'.
  */
 
 /** What a pair is reserved for. `connectionId` is new for every connection. */

@@ -1,4 +1,4 @@
-/** `@quorumsign/relay/config`: the schema of relay.yaml. `docs/nodes/relay.md` describes it. */
+/** `@quorumsign/relay/config`: the schema of relay.yaml. `docs/nodes.md#the-relay` describes it. */
 
 import { type HostPort, parseHostPort } from '@quorumsign/base';
 import { isLoopback } from '@quorumsign/privval';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { relayConfigSchema } from '../src/config.js';
 
-const page = readFileSync(new URL('../../../docs/nodes/relay.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/nodes.md', import.meta.url), 'utf8');
 const example = relayConfigSchema.parse(parse(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? ''));
 const [chain] = example.chains;
 const [alpha, beta] = example.cosigners;

@@ -188,6 +188,6 @@ it('the metrics count each vote, and the manual has them all', async (test) => {
   expect(metrics).toContain('quorumsign_relay_sign_latency_seconds_count{chain="test-chain",step="precommit"} 1\n');
   expect(metrics).toContain('quorumsign_relay_cosigner_connected{chain="test-chain",cosigner="gamma"} 0\n');
   expect([(await get('/healthz')).status, (await get('/')).status]).toEqual([200, 404]);
-  const page = readFileSync(new URL('../../../docs/nodes/relay.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/interfaces.md', import.meta.url), 'utf8');
   expect(new Set(page.match(/quorumsign_relay_\w+/g))).toEqual(new Set(metrics.match(/(?<=# TYPE )\w+/g)));
 });

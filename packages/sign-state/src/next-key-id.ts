@@ -1,5 +1,5 @@
 /**
- * The id under which a chain's next consensus key is kept, beside the key that it replaces (ADR 28).
+ * The id under which a chain's next consensus key is kept, beside the key that it replaces.
  * Refreshes, changes of the members, backups and key generation take it for one more chain. It has
  * no mark, and nothing is signed under it. The configuration refuses a chain id of this form.
  */

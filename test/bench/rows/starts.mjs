@@ -25,6 +25,7 @@ export async function starts({ program, quick }) {
   const half = (what, [ours, theirs]) => ({
     what: `${what}: now, and at ${RELEASE}`,
     ours: `${fixed(ours)}, ${fixed(theirs)}`,
+    alone: { what, ours: fixed(ours) },
     goal: 'half',
     isMet: ours <= theirs / 2,
   });
@@ -34,7 +35,7 @@ export async function starts({ program, quick }) {
     ...rows,
     half('from the start of all cosigners to a signature, ms', await medians(programs, rounds, restartMs)),
     half('one chain, first half minute: % of a CPU for all three', voting),
-    { what: 'the same without a vote, just afterwards', ours: idle.map(fixed).join(', ') },
+    { ...half('the same without a vote, just afterwards', idle), goal: undefined, isMet: undefined },
   ];
 }
 

@@ -1,3 +1,8 @@
+{{- /*
+Each cosigner is a stateful set of its own, because one set would give all the same zone, Secrets and settings. Kubernetes would
+replace their pods at the same moment, and a disruption budget neither stops that nor knows cosigners in other clusters. So the
+sets have OnDelete, and this Job evicts one pod after the other. A controller would be one more thing to trust.
+*/}}
 {{- /* A paused cosigner never gets ready, so the others would never be replaced. */}}
 {{- if and .Values.rollout.enabled (not .Values.cosigners.paused) }}
 {{- $name := printf "%s-rollout" .Release.Name }}

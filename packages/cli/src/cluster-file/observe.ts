@@ -32,7 +32,7 @@ export const probeSchema = z.object({
 
 /** What the programs before release 0.4.0 answer to `cluster serve`. */
 const NO_CHANNEL = "unknown command 'serve'";
-const TOO_OLD = `Its release is older than ${OLDEST_RELEASE}. Upgrade it to ${OLDEST_RELEASE} first, with the command of that release, which can also pause it. See docs/operation/stopping-and-upgrading.md`;
+const TOO_OLD = `Its release is older than ${OLDEST_RELEASE}. Upgrade it to ${OLDEST_RELEASE} first, with the command of that release, which can also pause it. See docs/cluster-file.md#upgrades`;
 
 const NOTHING: HomeReport = {
   hasStore: false,

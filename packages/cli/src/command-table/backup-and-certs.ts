@@ -10,10 +10,10 @@ const OPENING = {
 };
 
 export const BACKUP_ROWS = [
-  command({ name: 'backup', about: 'encrypted copies of this home' }),
+  command({ name: 'backup', about: "encrypted copies of the cosigners' key shares and settings", job: 'backups' }),
   operation({
     name: 'backup create',
-    about: 'write a backup of this home, unless nothing is new; the default',
+    about: 'fetch a backup of each cosigner; in a home, write one. This is the default',
     isDefault: true,
     local: {
       out: text('dir', 'where it is written, or - for standard output; default backup.directory'),
@@ -25,19 +25,24 @@ export const BACKUP_ROWS = [
   }),
   command({
     name: 'backup list',
-    about: 'the backups in a directory, and whether they are whole',
-    input: { dir: optionalArgument('default backup.directory') },
+    about: 'list the backups in a directory, and say whether each is whole',
+    input: { dir: optionalArgument("default: the cluster's backups, or backup.directory of a home") },
     handler: async () => (await import('../commands/backup.js')).backupList,
+    withFile: {
+      about: 'list the backups beside this cluster.yaml',
+      handler: async () => (await import('../commands/with-file/cluster.js')).backupsOfCluster,
+    },
   }),
   command({
     name: 'backup verify',
-    about: 'open a backup and check every key share in it; needs no home',
+    about: 'open a backup, and check every key share in it',
     input: OPENING,
     handler: async () => (await import('../commands/backup.js')).backupVerify,
   }),
   command({
     name: 'backup restore',
-    about: 'make a home from a backup, for a recovery; it has no store',
+    about: 'make a home without a store from a backup, for a recovery',
+    job: 'steps',
     input: { ...OPENING, newPassphraseFile: passphraseFile('with --identity: replaces a lost passphrase') },
     handler: async () => (await import('../commands/backup.js')).backupRestore,
   }),
@@ -46,10 +51,10 @@ export const BACKUP_ROWS = [
 const DAYS = text('days', 'how long it is valid; default 730, at most 3650');
 
 export const CERTS_ROWS = [
-  command({ name: 'certs', about: 'certificates between cosigners, and of connections with nodes' }),
+  command({ name: 'certs', about: 'certificates between cosigners, and for nodes that speak gRPC', job: 'backups' }),
   command({
     name: 'certs node-ca',
-    about: 'a new CA for nodes, and for what this signer shows them',
+    about: 'make a CA for nodes that speak gRPC',
     input: {
       out: required('dir', 'where ca.pem and ca-key.pem are written'),
       name: text('name', 'goes into its subject; default "nodes"'),
@@ -59,7 +64,7 @@ export const CERTS_ROWS = [
   }),
   command({
     name: 'certs issue',
-    about: 'a certificate and key for one side of a connection between node and signer',
+    about: 'make a certificate and key for such a node, or for the cosigners that it dials',
     input: {
       for: text('side', 'signer: shown by cosigners; node: shown by a node'),
       ca: text('dir', 'directory of the CA, made with certs node-ca'),
@@ -72,7 +77,8 @@ export const CERTS_ROWS = [
   }),
   command({
     name: 'certs renew',
-    about: 'a new certificate and key for this cosigner towards the others',
+    about: 'renew the certificate that one cosigner shows the others',
+    job: 'alone',
     input: {
       ca: text('dir', "directory of the cluster's CA; default the ca/ beside the home"),
       certificate: text('file', 'away from the home: the old cert.pem, whose cosigner is renewed'),
@@ -85,7 +91,7 @@ export const CERTS_ROWS = [
   }),
   operation({
     name: 'certs show',
-    about: 'what certificate and key files contain, and how they belong together',
+    about: 'show what certificates and keys contain, and when they expire',
     local: {
       files: restArguments('PEM; default those in tls/ of the home'),
       passphraseFile: passphraseFile('passphrase of a key'),
@@ -96,7 +102,7 @@ export const CERTS_ROWS = [
   }),
   command({
     name: 'certs check',
-    about: 'would a node and this home accept each other',
+    about: 'check whether a gRPC node and one cosigner would accept each other',
     input: {
       file: optionalArgument('certificate of a node, with its intermediates'),
       listen: text('url', 'only this address of quorumsign.yaml; default every grpc:// one'),

@@ -3,19 +3,20 @@
 import { argument, flag, list, text } from './fields.js';
 import { command, DEFAULT_FILE, ONLY } from './row.js';
 
-const FILE = text('file', 'the file of the cluster', { short: 'f', default: DEFAULT_FILE });
+const FILE = text('file', 'the file that describes the cluster', { short: 'f', default: DEFAULT_FILE });
 const PLAN = {
   file: FILE,
   only: ONLY,
-  renew: list('name', 'this member is empty, and nobody else can have its old disk; repeatable'),
-  renewCertificates: flag('also those that last for more than 60 days'),
+  renew: list('name', 'give this emptied cosigner a new home. Nobody else may have its old disk; repeatable'),
+  renewCertificates: flag('renew the certificates now, however long they still last'),
 };
 
 export const CLUSTER_ROWS = [
-  command({ name: 'cluster', about: 'make a cluster, and run it from one file' }),
+  command({ name: 'cluster', about: 'make a cluster, and run it from cluster.yaml', job: 'daily' }),
   command({
     name: 'cluster create',
-    about: 'CA, certificates, key shares and homes for a new cluster',
+    about: 'make the CA, key shares and homes of a new cluster',
+    job: 'alone',
     input: {
       chainId: text('id', 'chain to sign for'),
       chains: list('file', 'instead: many chains, as a list in YAML, a tmkms.toml or a kms.yaml; repeatable'),
@@ -28,7 +29,7 @@ export const CLUSTER_ROWS = [
       listen: list('url', 'grpc://HOST:PORT where nodes dial; NAME=URL for one cosigner; repeatable'),
       tls: text('mode', 'for --listen: one-way or mutual; without it plain text, on loopback only'),
       tlsCertificate: text('file', 'certificate shown to nodes that dial, with its intermediates'),
-      tlsKey: text('file', 'its key'),
+      tlsKey: text('file', 'the key of that certificate'),
       tlsClientCa: text('file', 'CA of the nodes, for --tls mutual'),
       http: list(
         'host:port',
@@ -44,10 +45,10 @@ export const CLUSTER_ROWS = [
       ),
       noKey: flag('no key yet: the running cosigners make it together; not with --helm'),
       state: text('file', 'priv_validator_state.json of that key, or the state file of tmkms'),
-      floor: text('height', 'nothing at or below is ever signed'),
+      floor: text('height', 'sign nothing up to this height'),
       neverSigned: flag('the key has never signed anything'),
-      homeKey: list('name=file', 'from keys init; once for each cosigner'),
-      passphraseFile: text('file', 'instead: one passphrase for all'),
+      homeKey: list('name=file', 'the file that keys init has written; once for each cosigner'),
+      passphraseFile: text('file', 'one passphrase for all homes, in place of --home-key'),
       plaintextShares: flag('stores the shares in the clear'),
       out: text('dir', 'where the homes are written', { default: 'cluster' }),
       helm: text('dir', 'writes values and Secrets for the Helm chart there, instead of homes'),
@@ -56,14 +57,14 @@ export const CLUSTER_ROWS = [
   }),
   command({
     name: 'cluster init',
-    about: 'write a cluster.yaml: an example, or that of a running cluster',
+    about: 'write cluster.yaml, as an example or from a running cluster',
     input: {
       file: FILE,
-      ssh: list('destination', 'a machine of a running cluster; once for each'),
-      sudo: flag('those logins are not root'),
-      sshConfig: text('file', 'in place of your own configuration of ssh'),
-      pod: list('namespace/name', 'instead: a cosigner in Kubernetes; once for each'),
-      local: list('dir', 'instead: a home on this computer; once for each'),
+      ssh: list('destination', 'log in to this machine of a running cluster; once for each'),
+      sudo: flag('use sudo, because those logins are not root'),
+      sshConfig: text('file', 'use this file in place of your own configuration of ssh'),
+      pod: list('namespace/name', 'read this cosigner in Kubernetes; once for each'),
+      local: list('dir', 'read this home on this computer; once for each'),
     },
     handler: async () => (await import('../commands/with-file/cluster.js')).clusterInit,
   }),
@@ -75,19 +76,21 @@ export const CLUSTER_ROWS = [
   }),
   command({
     name: 'cluster apply',
-    about: 'show the plan, ask, and make the machines as cluster.yaml says',
+    about: 'show the plan, ask, and make the machines match cluster.yaml',
     input: PLAN,
     handler: async () => (await import('../commands/with-file/cluster.js')).clusterApply,
   }),
   command({
     name: 'cluster part',
-    about: 'one step of cluster apply on a machine; not for use by hand',
+    about: 'take one step of cluster apply on a machine with a slow login',
+    job: 'steps',
     input: { request: argument('a file') },
     handler: async () => (await import('../channel/perform.js')).clusterPart,
   }),
   command({
     name: 'cluster serve',
-    about: 'answers the requests of a command with --file; not for use by hand',
+    about: 'answer the commands that an operator runs beside cluster.yaml',
+    job: 'steps',
     handler: async () => (await import('../channel/perform.js')).clusterServe,
   }),
 ] as const;

@@ -7,24 +7,28 @@ const CHAIN = required('id', 'the chain');
 const NEW_CHAIN = required('id', 'chain to sign for');
 /** For a key that is split on this machine. */
 const SPLIT = {
-  floor: text('height', 'nothing at or below is ever signed'),
+  floor: text('height', 'sign nothing up to this height'),
   homeKey: list('name=key', 'from keys show --home-key; once for each cosigner'),
-  passphraseFile: passphraseFile('instead: one passphrase for all'),
+  passphraseFile: passphraseFile('one passphrase for all shares, in place of --home-key'),
   plaintextShares: flag('stores the shares in the clear'),
   helm: text('dir', 'writes Secrets for the Helm chart there, instead of homes'),
 };
 
 export const KEYS_ROWS = [
-  command({ name: 'keys', about: 'key shares' }),
+  command({ name: 'keys', about: "the validator's keys, and their shares", job: 'keys' }),
   command({
     name: 'keys init',
-    about: "the key of a future home, under this machine's own passphrase",
-    input: { out: required('file', 'for --home-key'), passphraseFile: passphraseFile('encrypts the key') },
+    about: "make the key that will encrypt a new cosigner's key shares",
+    job: 'alone',
+    input: {
+      out: required('file', 'where to write it; give that file to --home-key'),
+      passphraseFile: passphraseFile('encrypts the key'),
+    },
     handler: async () => (await import('../commands/keys/home-key.js')).keysInit,
   }),
   operation({
     name: 'keys show',
-    about: 'public key, address, share fingerprint',
+    about: "show each chain's public key and address",
     input: {
       prefix: text('prefix', 'also the address and key in bech32, such as cosmosvalcons'),
       chainId: text('id', 'only this chain'),
@@ -40,9 +44,9 @@ export const KEYS_ROWS = [
   }),
   operation({
     name: 'keys pubkey',
-    about: 'the key as gentx, create-validator and assign-consensus-key take it',
+    about: 'print the public key as gentx, create-validator and assign-consensus-key take it',
     input: {
-      chainId: text('id', 'needed if this cosigner signs for several chains'),
+      chainId: text('id', 'the chain, if the cluster signs for several'),
       next: flag('the next key of a rotation'),
     },
     handler: async () => (await import('../commands/keys/show.js')).keysPubkey,
@@ -51,13 +55,13 @@ export const KEYS_ROWS = [
   }),
   command({
     name: 'keys node-id',
-    about: "a node's peer id, for noise://",
+    about: "print a node's peer id, for noise://",
     input: { file: argument("the node's node_key.json") },
     handler: async () => (await import('../commands/keys/show.js')).keysNodeId,
   }),
   operation({
     name: 'keys refresh',
-    about: 'propose new shares for the same cosigners',
+    about: "give all cosigners new shares of the same keys; in a cosigner's home, only propose that",
     handler: async () => (await import('../commands/members/change.js')).keysRefresh,
     where: 'own',
     risk: () => 'Every cosigner gets new key shares, and needs a new backup.',
@@ -65,7 +69,8 @@ export const KEYS_ROWS = [
   }),
   command({
     name: 'keys rotate-passphrase',
-    about: 'another passphrase for the shares of this home',
+    about: "change the passphrase of one cosigner's key shares",
+    job: 'alone',
     input: {
       passphraseFile: passphraseFile('the old passphrase'),
       newPassphraseFile: passphraseFile('the new passphrase'),
@@ -75,7 +80,8 @@ export const KEYS_ROWS = [
   }),
   command({
     name: 'keys import',
-    about: 'the shard of another threshold signer becomes the share of this home',
+    about: 'make a Horcrux shard the key share of one cosigner',
+    job: 'alone',
     input: {
       dir: argument('the home of Horcrux'),
       from: required('signer', 'the old signer', ['horcrux']),
@@ -95,15 +101,18 @@ export const KEYS_ROWS = [
   }),
   command({
     name: 'keys export',
-    about: 'the whole key for another signer. Without --file: on the last cosigner, stopped, which never signs again',
+    about: 'stop signing a chain, and write its whole key for another signer',
     input: {
       to: required('signer', 'the other signer', ['cometbft', 'horcrux', 'tmkms']),
       out: required('dir', 'where the files are written'),
-      chainId: text('id', 'the chain that leaves; without --file: only this id of a key, if its other ids are over'),
+      chainId: text(
+        'id',
+        'the chain that leaves. In a home, all chains leave, and this picks one id of a key that has several',
+      ),
       passphraseFile: passphraseFile('passphrase of the shares'),
       shards: text('n', 'for Horcrux: its cosigners; default 3'),
       threshold: text('t', 'for Horcrux: its threshold; default the smallest majority'),
-      dryRun: flag('only check; on any cosigner, while it signs'),
+      dryRun: flag('only check that it would work. The cluster signs on'),
     },
     handler: async () => (await import('../commands/keys/export.js')).keysExport,
     withFile: {
@@ -113,7 +122,7 @@ export const KEYS_ROWS = [
   }),
   operation({
     name: 'keys add-seed',
-    about: 'keep the sealed seed of a key, so that keys export can give its key file back',
+    about: 'store the sealed seed of a key, so that keys export can give its key file back',
     input: {
       sealed: text('file', 'instead of --key: what --out has written, or the file in shares/ of another home', {
         isSentAsText: true,
@@ -131,7 +140,8 @@ export const KEYS_ROWS = [
   }),
   operation({
     name: 'keys generate',
-    about: 'a new key for a chain; all running cosigners make it together if the chain has key: generate',
+    about: 'have the cosigners make a new key together, for a chain with key: generate',
+    job: 'alone',
     input: { chainId: NEW_CHAIN },
     local: {
       ...SPLIT,
@@ -143,7 +153,8 @@ export const KEYS_ROWS = [
   }),
   command({
     name: 'keys split',
-    about: 'shares of existing keys, for more chains of this cluster',
+    about: 'split existing keys, to add their chains to a cluster',
+    job: 'alone',
     input: {
       chainId: text('id', 'chain to sign for'),
       ...SPLIT,
@@ -160,17 +171,17 @@ export const KEYS_ROWS = [
   }),
   operation({
     name: 'keys next',
-    about: "a chain's next consensus key; all running cosigners make it together, unless you give --key",
+    about: "make a chain's next consensus key, or split one from a file",
     input: { chainId: CHAIN },
     local: {
       key: text('file', 'split this key file instead'),
-      neverSigned: flag('with --key, this or --while-held: it has never signed on this chain'),
+      neverSigned: flag('for --key: that key has never signed on this chain'),
       out: text('dir', 'for --key: where the shares are written; default shares'),
       homeKey: list('name=key', 'for --key: as for keys split'),
       passphraseFile: SPLIT.passphraseFile,
       plaintextShares: flag('for --key: stores the shares in the clear'),
       helm: text('dir', 'for --key: writes Secrets for the Helm chart there'),
-      whileHeld: flag('with --key and --file: the key has signed elsewhere, and the cluster holds the chain'),
+      whileHeld: flag('for --key beside cluster.yaml: another signer has used that key, and the cluster is paused'),
     },
     handler: async () => (await import('../commands/keys/next.js')).keysNext,
     usedWithFile: ['key', 'neverSigned', 'whileHeld'],
@@ -180,7 +191,7 @@ export const KEYS_ROWS = [
   }),
   operation({
     name: 'keys switch',
-    about: 'tell all cosigners from which height the next key signs',
+    about: 'set the height from which the next key signs',
     input: {
       chainId: CHAIN,
       height: required('height', 'first height of the next key; now; or auto, which leaves it to rpc'),
@@ -192,7 +203,7 @@ export const KEYS_ROWS = [
   }),
   operation({
     name: 'keys remove',
-    about: "destroy this cosigner's share of the old key after a switch, or of an unused next key",
+    about: 'destroy the shares of the old key after a switch, or of an unused next key',
     input: {
       chainId: CHAIN,
       address: required('hex', 'address of the key that goes'),
@@ -208,7 +219,8 @@ export const KEYS_ROWS = [
   }),
   command({
     name: 'keys rescue',
-    about: 'use a key again that a refresh or a change of the members left behind',
+    about: 'use a key again that a refresh or a change of the members has left behind',
+    job: 'alone',
     input: {
       chainId: NEW_CHAIN,
       ...SPLIT,

@@ -4,17 +4,18 @@ import { argument, flag, list, required, text } from './fields.js';
 import { command, operation } from './row.js';
 
 export const MEMBERS_ROWS = [
-  command({ name: 'members', about: 'the cosigners: who is in, and how that changes' }),
+  command({ name: 'members', about: 'the cosigners of the cluster', job: 'alone' }),
   operation({
     name: 'members show',
-    about: 'who is in, and how far a change is',
+    about: 'show the members, and how far a change of them has come',
+    job: 'keys',
     handler: async () => (await import('../commands/members/change.js')).membersShow,
     where: 'one',
     onlyReads: true,
   }),
   operation({
     name: 'members change',
-    about: 'propose other members or another threshold; nothing begins',
+    about: 'propose other members or another threshold',
     input: {
       remove: list('name', 'this cosigner leaves for good; repeatable'),
       add: list(
@@ -30,23 +31,23 @@ export const MEMBERS_ROWS = [
   }),
   command({
     name: 'members admit',
-    about: 'make the homes of new cosigners, where the CA is',
+    about: "make the homes of new cosigners, on the computer with the cluster's CA",
     input: {
       file: argument('written by quorumsign members change --out'),
-      sha256: required('hex', 'of the file, as members change printed it'),
+      sha256: required('hex', 'the checksum that members change has printed'),
       ca: text('dir', "directory of the cluster's CA", { default: 'ca' }),
       out: text('dir', 'where the homes are written', { default: 'new' }),
       helm: text('dir', 'writes values and Secrets for the Helm chart there, instead of homes'),
       http: list('host:port', 'health, metrics, status; or NAME=HOST:PORT; default as where the change was proposed'),
       homeKey: list('name=file', 'from keys init; once for each new cosigner'),
-      passphraseFile: text('file', 'instead: one passphrase for all'),
+      passphraseFile: text('file', 'one passphrase for all new homes, in place of --home-key'),
       plaintextShares: flag('stores their shares in the clear'),
     },
     handler: async () => (await import('../commands/members/admit.js')).membersAdmit,
   }),
   operation({
     name: 'members apply',
-    about: 'have this cosigner take part in a change, and show how far it is',
+    about: 'approve a proposed change on one cosigner, and wait for its end',
     input: {
       change: argument('beginning of its id, or its file', { isSentAsText: true }),
       detach: flag('do not wait until it is over', { sentAs: true }),
@@ -56,7 +57,8 @@ export const MEMBERS_ROWS = [
   }),
   operation({
     name: 'members withdraw',
-    about: 'have this cosigner give the change up',
+    about: 'give up a change of the members that has not finished',
+    job: 'keys',
     handler: async () => (await import('../commands/members/change.js')).membersWithdraw,
     where: 'each',
   }),

@@ -16,7 +16,7 @@ export type Handler<Input = Values> = (
   context: CommandContext,
 ) => Promise<CommandAnswer | ExitCode> | CommandAnswer | ExitCode;
 
-/** The table loads the code of no command. So each starts fast, and a cosigner holds only its own (ADR 43). */
+/** The table loads the code of no command. So each starts fast, and a cosigner holds only its own. */
 type Lazy<Code> = () => Promise<Code>;
 
 /** What `--file` and `--only` say. */
@@ -26,12 +26,29 @@ export interface OnFile {
 }
 
 export const DEFAULT_FILE = 'cluster.yaml';
-export const ONLY = list('name', 'log in only to this cosigner of the file; repeatable');
+export const ONLY = list('name', 'log in only to this cosigner; repeatable');
+
+/** The groups of `--help` and of `docs/commands.md`, in their order. */
+export const JOBS = {
+  daily: 'Daily work',
+  look: 'Look after the cluster',
+  chains: 'Chains and their sign state',
+  keys: 'Keys and members',
+  backups: 'Backups and certificates',
+  run: 'Run a process',
+  alone: 'Without cluster.yaml, on one machine at a time',
+  steps: 'Steps that cluster apply, recover or the Helm chart take for you',
+} as const;
+export type Job = keyof typeof JOBS;
 
 interface CommandRow<Input = Values> {
   /** The words after `quorumsign`. */
   readonly name: string;
   readonly about: string;
+  /** Without it, a verb has the job of its noun. */
+  readonly job?: Job;
+  /** What to type after `quorumsign`, if the name is not enough. */
+  readonly example?: string;
   readonly input?: Fields;
   /** Its noun alone means this command. */
   readonly isDefault?: true;

@@ -4,7 +4,7 @@ import { argument, flag, list, required, text } from './fields.js';
 import { command, operation } from './row.js';
 
 const CHAIN = argument('the chain');
-const ACCEPT_FLOOR = text('height', 'set this floor although the RPC endpoints speak against it');
+const ACCEPT_FLOOR = text('height', 'repeat the floor here to set it although the RPC endpoints contradict it');
 
 export function riskOfResume({ chainId }: { readonly chainId: string }): string {
   return `The cluster will sign for ${chainId}. If another signer with this key still runs, or starts again, the validator can double sign and be slashed.`;
@@ -13,7 +13,9 @@ export function riskOfResume({ chainId }: { readonly chainId: string }): string 
 export const SIGNING_ROWS = [
   operation({
     name: 'pause',
-    about: 'stop signing a chain in the whole cluster, and print the state for another signer',
+    about: 'stop signing a chain, and print the state for another signer',
+    job: 'daily',
+    example: 'pause my-chain-1',
     input: { chainId: CHAIN },
     handler: async () => (await import('../commands/pause.js')).pause,
     where: 'own',
@@ -24,20 +26,28 @@ export const SIGNING_ROWS = [
   }),
   operation({
     name: 'resume',
-    about: 'sign after a standby or a pause; on one running cosigner, the other signer stopped',
+    about: 'start signing a chain, after its other signer has stopped',
+    job: 'daily',
+    example: 'resume my-chain-1 --state state.json',
     input: {
       chainId: CHAIN,
-      state: text('file', "the stopped signer's state; without it or --floor, the RPC endpoints give the floor", {
-        isSentAsText: true,
-      }),
-      floor: text('height', 'above all that the stopped signer has signed'),
-      stoppedCleanly: flag('tmkms or Horcrux was stopped in order, so take the exact step of its --state'),
+      state: text(
+        'file',
+        "the stopped signer's state file. Without it or --floor, the command waits for blocks without that signer",
+        {
+          isSentAsText: true,
+        },
+      ),
+      floor: text('height', 'sign nothing up to this height. The stopped signer must have signed nothing above it'),
+      stoppedCleanly: flag('the old signer shut down cleanly. Trust its state file, and skip no height'),
       neverSigned: flag('the key has never signed on this chain'),
-      replaces: text('height', 'the mistyped floor that this one corrects'),
+      replaces: text('height', 'a mistyped floor, which the new one takes back'),
       acceptFloor: ACCEPT_FLOOR,
-      address: text('hex', "the address of the key, if it has replaced the chain's key on purpose"),
+      address: text('hex', "confirm the new address, if you have replaced the chain's key on purpose"),
     },
-    local: { givenAt: text('time', 'end no pause after this time, such as 2027-01-04T12:00:00Z; default: now') },
+    local: {
+      givenAt: text('time', 'keep any pause that is later than this, such as 2027-01-04T12:00:00Z; default: now'),
+    },
     handler: async () => (await import('../commands/resume.js')).resume,
     prepare: async () => (await import('../commands/with-file/prepare.js')).readState,
     where: 'own',
@@ -45,17 +55,17 @@ export const SIGNING_ROWS = [
     outdatesBackups: true,
     isUrgent: true,
   }),
-  command({ name: 'state', about: 'what was signed' }),
+  command({ name: 'state', about: 'the record of what was signed', job: 'chains' }),
   operation({
     name: 'state show',
-    about: 'highest height, round and step for each chain',
+    about: 'show the last height, round and step that each cosigner has signed',
     handler: async () => (await import('../commands/state.js')).stateShow,
     where: 'each',
     onlyReads: true,
   }),
   operation({
     name: 'state allow-jump',
-    about: 'tell the running cosigner how high a chain really is',
+    about: 'accept a height that the chain has reached sooner than expected',
     input: { chainId: CHAIN, to: required('height', 'where the chain is, read from a node that you trust') },
     handler: async () => (await import('../commands/state.js')).stateAllowJump,
     where: 'each',
@@ -64,10 +74,10 @@ export const SIGNING_ROWS = [
   }),
   operation({
     name: 'state reset',
-    about: 'forget what was signed of a chain that begins again under the same id; this cosigner stopped',
+    about: 'forget the votes of a chain that begins again under the same id',
     input: {
       chainId: CHAIN,
-      floor: text('height', 'nothing at or below is ever signed'),
+      floor: text('height', 'sign nothing up to this height'),
       resetNumber: required('number', '1 for the first reset, then 2, …; it makes the command safe to repeat'),
       forgetUpTo: text('height', 'the height that a refusal names, if those votes are of a chain that has ended'),
       acceptFloor: ACCEPT_FLOOR,
@@ -80,7 +90,7 @@ export const SIGNING_ROWS = [
     outdatesBackups: true,
     looksAt: ['fitness'],
   }),
-  command({ name: 'store', about: "this cosigner's store" }),
+  command({ name: 'store', about: "a cosigner's sign state on disk", job: 'steps' }),
   command({
     name: 'store init',
     about: 'make the first store of a cosigner whose volume is empty',
@@ -89,26 +99,37 @@ export const SIGNING_ROWS = [
   }),
   operation({
     name: 'recover',
-    about: 'sign again when too few stores are left; with --file, or on each stopped machine',
+    about: 'sign again after so many disks were lost that the rest cannot',
+    job: 'daily',
+    example: 'recover --rehearse',
     input: {
-      floor: list('height', 'committed after the last cosigner had stopped; CHAIN=HEIGHT for each of several'),
-      lost: list('name', 'it takes no part, and its disk may come back; repeatable'),
-      restored: list('name', 'it takes part from a copy, and its old disk may come back; repeatable'),
-      destroyed: list('name', 'no old disk of it exists any more; repeatable'),
-      beganAgain: list('chain', 'its votes from before a state reset do not count; repeatable'),
-      held: list('chain', 'it stays paused, although no home knows of its pause; repeatable'),
-      resetNumber: list('chain=number', 'if every home is older than that state reset; repeatable'),
+      floor: list(
+        'height',
+        'a height that the chain reached after all cosigners stopped. Nothing up to it is signed; CHAIN=HEIGHT, repeatable',
+      ),
+      lost: list('name', 'leave this cosigner out. Its old disk may still exist; repeatable'),
+      restored: list(
+        'name',
+        'this cosigner runs from a backup, snapshot or clone. Its old disk may still exist; repeatable',
+      ),
+      destroyed: list('name', 'every old disk of this cosigner is wiped or destroyed; repeatable'),
+      beganAgain: list('chain', 'this chain has begun again, so ignore its votes from before the reset; repeatable'),
+      held: list('chain', 'keep this chain paused, although no home knows of the pause; repeatable'),
+      resetNumber: list(
+        'chain=number',
+        "the number of the chain's last reset, if every home is older than that; repeatable",
+      ),
       acceptFloor: list(
         'height',
         'take this height although the RPC endpoints are far below, or it lowers a floor; repeatable',
       ),
-      epoch: text('name', 'whose key shares to use, if there are several'),
-      olderShares: flag('the key shares are older than a store, and no later epoch can sign any more'),
+      epoch: text('name', 'use the key shares of this epoch, if the homes have several'),
+      olderShares: flag('use key shares that are older than a store. No machine of a later epoch may be able to sign'),
       wait: text('duration', 'longest wait for the other machines', { default: '30m' }),
       rehearse: flag(
-        'with --file: open the backups, show the plan for the loss of the named disks or of all, and change nothing',
+        'open the backups, and show the plan for the loss of the named disks, or of all. It changes nothing',
       ),
-      dryRun: flag('show the plan and its id, and write nothing; on every machine, its cosigner stopped'),
+      dryRun: flag('show the plan and its id, and write nothing. The cosigners must stop for that'),
       planId: text('id', 'refuse any plan but the one that --dry-run has shown on this machine'),
     },
     local: { unreadable: list('dir', 'a last resort: go on without this old store or history of this machine') },

@@ -6,7 +6,7 @@ import { COSIGNER_ROWS, OTHER_ROWS } from './cosigner.js';
 import type { Values } from './fields.js';
 import { KEYS_ROWS } from './keys.js';
 import { MEMBERS_ROWS } from './members.js';
-import type { Handler, Row } from './row.js';
+import type { Handler, Job, Row } from './row.js';
 import { SIGNING_ROWS } from './signing.js';
 
 const ROWS = [
@@ -44,6 +44,13 @@ export type OwnOperationName = {
 export type Operation<Name extends OperationName = OperationName> = {
   [Each in Name]: { readonly do: Each } & Operations[Each]['sent'];
 }[Name];
+
+/** The commands that can be run, without the bare nouns. */
+export function rowsFor(job: Job): Row[] {
+  const jobOf = (row: Row): Job | undefined =>
+    row.job ?? TABLE.find(({ name }) => name === row.name.split(' ')[0])?.job;
+  return TABLE.filter((row) => row.handler !== undefined && jobOf(row) === job);
+}
 
 export function findOperation(name: unknown): Row | undefined {
   return TABLE.find((row) => row.isOperation && row.name === name);

@@ -90,11 +90,6 @@ export async function backupList(
     ({ file, epoch, madeAt, whole }) =>
       `epoch ${epoch}  ${madeAt}  ${whole ? 'whole' : 'DAMAGED or unreadable'}  ${basename(file)}`,
   );
-  const cosigners = [...new Set(backups.map(({ cosigner }) => cosigner))];
-  if (cosigners.length > 1)
-    lines.push(
-      `!! This directory has backups of ${cosigners.join(', ')}. Enough of one epoch are the key: keep the keys or passphrases that open them apart`,
-    );
   return {
     json: { directory, backups },
     text: lines.join('\n') || `${directory} has no backups`,
@@ -230,7 +225,7 @@ export async function backupRestore(
           ]),
       ...(problem === undefined ? [] : [`!! Fix this before the recovery: ${problem}`]),
       `Restored into ${home}.${isEncrypted ? ` Its key shares need the ${which}.` : ''}`,
-      'It has no store, so it signs nothing yet. Go on with the recovery: docs/operation/when-too-few-are-left.md',
+      'It has no store, so it signs nothing yet. Go on with the recovery: docs/recovery.md',
     ].join('\n'),
   };
 }

@@ -136,7 +136,7 @@ function assertFitsHelm(names: readonly string[], chains: readonly GivenChain[])
   // values.yaml is kept in Git, and many can read a ConfigMap.
   if (chains.every(({ rpc }) => rpc.every((url) => isPlainEndpoint({ url })))) return;
   throw usageError(
-    'A URL of --rpc has more than a host and a port, and a token in it would go into values.yaml. Give a plain URL here. Then add the other one to values.yaml, with any secret in headersFile or passwordFile: docs/reference/configuration.md',
+    'A URL of --rpc has more than a host and a port, and a token in it would go into values.yaml. Give a plain URL here. Then add the other one to values.yaml, with any secret in headersFile or passwordFile: docs/settings.md',
   );
 }
 

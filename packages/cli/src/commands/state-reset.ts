@@ -129,7 +129,7 @@ function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string):
       return refused(`${refusalText(chainId, refusal.refusal)}. Nothing was changed`);
     case 'TOO_FAR':
       return refused(
-        `${chainId} has reset number ${refusal.from} here, which is too far from ${refusal.resetNumber}: this store may not know what was signed under that number. If the number is right, give this cosigner a new store: ${renew}. Nothing was changed`,
+        `This cosigner cannot jump from reset ${refusal.from} of ${chainId} to ${refusal.resetNumber}, because it may not know what was signed there. Check --reset-number. If it is right, give this cosigner a new store: ${renew}. Nothing was changed`,
       );
     case 'SIGNED_SINCE':
       return refused(

@@ -47,6 +47,6 @@ export function floorText(mark: MarkRecord | undefined, standBy = false): string
   return `${formatHrs(mark)}: nothing at or below is ever signed`;
 }
 
-/** The advice for a chain that commits no block without this validator (`docs/operation/moving-a-validator.md`). */
+/** The advice for a chain that commits no block without this validator (`docs/move-in.md`). */
 export const IF_CHAIN_HALTS: string = `If the chain halts without this validator, give resume the old signer's state file with --state, before the node starts.
-   For tmkms or Horcrux, stop it in order and add --stopped-cleanly: see docs/operation/moving-a-validator.md.`;
+   For tmkms or Horcrux, stop it in order and add --stopped-cleanly: see docs/move-in.md.`;

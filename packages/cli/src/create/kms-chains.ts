@@ -43,7 +43,7 @@ export async function readKmsChains(document: unknown, source: Source, context: 
   const { chains, validators, keys, grpc } = found.data;
   if (grpc) warnOn(context)(`${file} also serves keys under grpc. They are not moved, so keep their files`);
   if (validators?.some(({ addr }) => addr.startsWith('noise://')))
-    warnOn(context)('a node with noise:// accepts one peer id, and needs that of a cosigner: docs/nodes/noise.md');
+    warnOn(context)('a node with noise:// accepts one peer id, and needs that of a cosigner: docs/nodes.md#noise');
   const listed: ListedChain[] = [];
   for (const { id: chainId, state_file } of chains)
     listed.push({

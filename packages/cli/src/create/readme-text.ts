@@ -19,7 +19,7 @@ interface Made {
 }
 
 export const NEW_KEY_AFTER_HORCRUX: string =
-  'Horcrux 3.3.2 can expose a key, and no refresh mends that. If the chain can rotate keys, take a new one after the move, with quorumsign keys next: docs/operation/a-new-consensus-key.md';
+  'Horcrux 3.3.2 can expose a key, and no refresh mends that. If the chain can rotate keys, take a new one after the move, with quorumsign keys next: docs/keys.md';
 
 export function readmeText(made: Made): string {
   const { file, homes, chains, source, isHelm } = made;
@@ -37,7 +37,7 @@ export function readmeText(made: Made): string {
     isHelm ? secretsStep(made) : homesStep(made),
 
     `${source === 'shards' || source === 'none' ? 'After step 4, back' : 'Back'} up ${isHelm ? 'NAME-shares of each cosigner' : 'each home with quorumsign backup'}, encrypted, each in a place of its own.
-   Any ${threshold} of the backups are the key, and with fewer than ${threshold} shares it is gone for good: docs/operation/backing-up.md
+   Any ${threshold} of the backups are the key, and with fewer than ${threshold} shares it is gone for good: docs/backups.md
    After the first start, delete the copies here, and never deploy them again: they do not know what was signed.
    NEVER restore store/ or copy it back. A cosigner that lost its store gets a new one: quorumsign members change --renew.`,
 

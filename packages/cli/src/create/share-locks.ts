@@ -58,7 +58,7 @@ async function chooseLocks<Key extends PublicKey>(
     const passphrase = await passphraseForShares(flags, context, { isOfHomes }, `. Safest is --home-key ${form}`);
     if (passphrase !== undefined && names.length > 1)
       context.stderr.write(
-        'warning: every cosigner needs this one passphrase, so it and the disks of enough cosigners are the key. With --home-key each has a secret of its own: see docs/operation/secret-stores.md\n',
+        'warning: every cosigner needs this one passphrase, so it and the disks of enough cosigners are the key. With --home-key each has a secret of its own: see docs/separate-administrators.md#a-new-cluster\n',
       );
     return { homeKeys: undefined, passphrase };
   }

@@ -92,7 +92,10 @@ it('writes no secret that Git would take for want of a .gitignore', async () => 
   await expect(applyFile(context, { file, approve: async () => {} })).rejects.toThrow(
     /\.gitignore cannot be written.*Git would take.*\/offline \/backups/,
   );
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/: (offline|backups|priv_validator_key.json)/g, ': ../$1'));
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replace(/: (offline|backups|notify(?=\/)|priv_validator_key.json)/g, ': ../$1'),
+  );
   await applyFile(context, { file, approve: async () => {} });
 });
 

@@ -81,7 +81,7 @@ it('a cluster made by apply gives its key file back, on a machine that came late
   lab.file.cosigners[2] = { ...(await lab.entry('delta')), replaces: 'gamma' };
   await lab.apply();
 
-  // docs/by-hand/leaving.md
+  // docs/separate-administrators.md#leaving
   const out = join(cluster.folder, 'out');
   const leave = (machine: string, flag: string) =>
     cluster.command(

@@ -1,5 +1,5 @@
 /**
- * A connection belongs to a member's store, not to its name (ADR 19). This file judges the claims in
+ * A connection belongs to a member's store, not to its name. This file judges the claims in
  * the hellos of peers. It also ends a cosigner whose place another store has taken.
  *
  * A claim is only the sender's word. It decides who is connected. The fence decides who takes part.

@@ -1,5 +1,5 @@
 /**
- * Plans a `pause` in the store of a stopped cosigner (ADR 35). The plan is one batch. It holds only
+ * Plans a `pause` in the store of a stopped cosigner. The plan is one batch. It holds only
  * this member, so the operator has to pause t homes of one epoch. Every signature of that epoch has a
  * share of one of them, so the highest of their marks covers it.
  */

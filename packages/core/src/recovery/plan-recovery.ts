@@ -1,6 +1,6 @@
 /**
  * The planner of a recovery: new stores for a cluster that has too few old ones left, with the
- * shares that it has. `docs/internals/recovery.md` has the argument.
+ * shares that it has. `core/src/recovery/README.md` has the argument.
  */
 
 import { equalBytes } from '@quorumsign/sign-state';

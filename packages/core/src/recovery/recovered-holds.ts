@@ -1,5 +1,5 @@
 /**
- * The chain records of recovered stores (ADR 35). A height says what the cluster may have signed, and
+ * The chain records of recovered stores. A height says what the cluster may have signed, and
  * not that another signer has stopped. So a hold stays unless a home knows of its end. One home's
  * word is enough for a hold, because all the others may be older backups.
  */

@@ -1,5 +1,5 @@
 /**
- * The reset number under which a recovered chain goes on (ADR 25). The operator's height is its floor under any
+ * The reset number under which a recovered chain goes on. The operator's height is its floor under any
  * number. So the highest number is the safe one: no number that was used can forget votes again.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Plans a `state reset`: a chain has begun again under the same id, so the store goes on to the
- * next reset number of that chain (ADR 25). The plan is one batch for the existing store. Everything else
+ * next reset number of that chain. The plan is one batch for the existing store. Everything else
  * in the store stays, and so does the mark of the reset number that it leaves.
  *
  * The command may be repeated, after a kill or by a script. The operator names the reset number to go to,

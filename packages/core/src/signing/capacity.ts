@@ -1,6 +1,7 @@
 /**
  * The largest cluster. The limits of entries, files and messages that grow with the chains and the
- * members follow from these numbers (ADR 33).
+ * members follow from these numbers. One change of epoch names every key, because a change for each chain
+ * could leave keys in different epochs.
  */
 
 import { CHAIN_ID_BYTES_MAX, NEXT_KEY_ID_EXTRA_BYTES } from '@quorumsign/sign-state';

@@ -46,7 +46,7 @@ export const CAUSES = {
   },
   'other-signer': {
     words: 'another signer has the key',
-    next: 'Unless that was before a move, see docs/operation/a-second-signer.md',
+    next: 'Unless that was before a move, see docs/pausing.md#a-second-signer',
     fault: 'other-signer',
   },
 
@@ -88,11 +88,11 @@ export const CAUSES = {
   // The chain.
   'below-mark': {
     words: 'its nodes ask for heights that the cluster has passed',
-    next: 'Compare the signed height with an explorer. Let nodes that lag catch up, and stop one that is ahead at once. If the whole chain was rolled back or has begun again, see docs/operation/a-chain-begins-again.md',
+    next: 'Compare the signed height with an explorer. Let nodes that lag catch up, and stop one that is ahead at once. If the whole chain was rolled back or has begun again, see docs/chains.md#a-chain-begins-again',
   },
   halted: {
     words: 'the chain has halted or was rolled back, or the nodes of the endpoints are stuck',
-    next: "Compare the height with an explorer, and read the chain's announcements. If such pauses are normal, set silenceAfter in quorumsign.yaml",
+    next: "Compare the height with an explorer, and read the chain's announcements. If the chain waits for a vote that was refused, restart the node. If such pauses are normal, set silenceAfter in quorumsign.yaml",
   },
   upgrade: {
     words: 'the chain has gone on without us after the upgrade',

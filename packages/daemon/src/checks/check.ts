@@ -1,4 +1,7 @@
-/** What a row of the table of checks is, and how its result becomes a finding (ADR 38). */
+/**
+ * What a row of the table of checks is, and how its result becomes a finding. The doc comment of a row's `code` is its
+ * text in `docs/problems.md`.
+ */
 
 import { messageOf } from '@quorumsign/base';
 import type { Finding } from '../status/status-schema.js';

@@ -18,6 +18,7 @@ import { VOTE_CHECKS } from './running/votes.js';
 
 /** Reported in the place of a check that gave no result. */
 export const CHECK_FAILED: Check = {
+  /** A check has crashed or does not end, so its result is not known. */
   code: 'check-failed',
   severity: 'warning',
   kind: 'check',

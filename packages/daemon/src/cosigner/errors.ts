@@ -1,4 +1,4 @@
-/** Why a cosigner must stop, and the exit code for it (`docs/reference/exit-codes.md`). */
+/** Why a cosigner must stop, and the exit code for it (`docs/commands.md#exit-codes`). */
 export interface FatalReason {
   /** 1: failed while running. 3: stopped for safety. */
   readonly exitCode: 1 | 3;

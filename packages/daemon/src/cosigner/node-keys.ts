@@ -1,5 +1,5 @@
 /**
- * Chooses the key for each request of a node, while its chain has two (ADR 28). It remembers where
+ * Chooses the key for each request of a node, while its chain has two. It remembers where
  * each node is, and the core's `keys/` decides.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Decides when a cosigner that serves all nodes of a chain disconnects one of them, so that another
- * cosigner takes it (ADR 12).
+ * cosigner takes it.
  *
  * When a node's signer dies, the node has no signer for 0.2 to 0.5 s. It needs two or three tries,
  * with pauses of its own, and a handshake. If one cosigner serves every node of the validator, its

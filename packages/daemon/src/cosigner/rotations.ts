@@ -1,4 +1,4 @@
-/** A chain's two keys around a rotation, for the process that runs the cosigner (ADR 28). */
+/** A chain's two keys around a rotation, for the process that runs the cosigner. */
 
 import type { CoreDeps } from '@quorumsign/core';
 import { nextKeyId } from '@quorumsign/sign-state';

@@ -103,7 +103,7 @@ export class NotifyWatch {
     await this.#read();
     const results = await this.#notifier.test();
     if (results.length > 0) return results;
-    const problem = `${this.#cosigner} has no receiver. Set notify, and run quorumsign cluster apply or quorumsign config reload: docs/operation/alerts.md`;
+    const problem = `${this.#cosigner} has no receiver. Set notify, and run quorumsign cluster apply or quorumsign config reload: docs/monitoring.md`;
     throw refused(problem);
   }
 

@@ -1,5 +1,5 @@
 /**
- * Finds the height of a next key on the chain (ADR 28).
+ * Finds the height of a next key on the chain.
  *
  * While a node votes at height H, the results of block H - 1 say whether H + 1 has the next key. So
  * the answer is there when the node asks. If it is not, or if no node has voted at H, the request

@@ -1,6 +1,6 @@
 /**
- * What operators, endpoints and other cosigners say of the height of a switch, and which word counts
- * (ADR 28). Pure. No word is proven, so each can be taken back by a later one.
+ * What operators, endpoints and other cosigners say of the height of a switch, and which word counts.
+ * Pure. No word is proven, so each can be taken back by a later one.
  */
 
 import type { SwitchRecord } from '@quorumsign/home';

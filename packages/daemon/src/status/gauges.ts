@@ -46,7 +46,7 @@ function declareGauges(registry: Registry) {
     ready: gauge('quorumsign_ready', '1 while requests can be signed'),
     role: gauge('quorumsign_role', '1 for the role that this cosigner has', 'role'),
     term: gauge('quorumsign_term', 'Raft term'),
-    margin: gauge('quorumsign_safety_margin', 'Cosigners that may lie or be cloned without harm: 2t - n - 1'),
+    margin: gauge('quorumsign_safety_margin', 'Cosigners that may be Byzantine or cloned without harm: 2t - n - 1'),
     busy: gauge('quorumsign_busy_ratio', 'Share of the last minute in which the signing thread had work'),
     connected: gauge('quorumsign_peer_connected', '1 while the peer is connected', 'peer'),
     fenced: gauge('quorumsign_peer_fenced', '1 while the peer is refused: it came back on an older disk', 'peer'),
@@ -63,7 +63,7 @@ function declareGauges(registry: Registry) {
     checked: gauge('quorumsign_checked', '1 if this cosigner reports findings'),
     finding: gauge(
       'quorumsign_finding',
-      'Findings that nothing hides: see quorumsign status',
+      'Findings that no other finding causes: see quorumsign status',
       'code',
       'chain',
       'validator',
@@ -94,7 +94,7 @@ function declareGauges(registry: Registry) {
     priority: ofValidator('quorumsign_chain_priority', 'Priority of the chain: -1 low, 0 normal, 1 high'),
     proposals: counter(
       'quorumsign_proposals_total',
-      'Proposals of the cluster since the start, by how far they got',
+      'Proposals of the cluster since the start, by how far they got: asked, signed or committed',
       'chain',
       'validator',
       'stage',
@@ -102,7 +102,7 @@ function declareGauges(registry: Registry) {
 
     blocks: counter(
       'quorumsign_blocks_total',
-      'Blocks since the start, by what their commit says of the validator',
+      'Blocks since the start, by what their commit says of the validator: signed, nil, missed or outside',
       'chain',
       'validator',
       'verdict',
@@ -148,7 +148,7 @@ function setCosigner(gauges: Gauges, status: StatusJson): void {
   for (const { chainId, served } of badChains) gauges.badChain.set({ chain: chainId, served: String(served) }, 1);
 }
 
-/** The alerts take from here what hides what, so they have no list of their own (ADR 38). */
+/** The alerts take from here what hides what, so they have no list of their own. */
 function setFindings(gauges: Gauges, { findings, warnings, chains }: StatusJson): void {
   gauges.checked.set(Number(findings !== undefined));
   for (const { kind } of warnings) gauges.warnings.inc({ kind });

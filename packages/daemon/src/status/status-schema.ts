@@ -288,7 +288,7 @@ const warning = z.object({
 });
 
 const finding = z.object({
-  /** Names the check, and its row in the runbook. */
+  /** Names the check, and its row in docs/problems.md. */
   code: text,
   /** `critical`, `warning` or `note`. */
   severity: text,

@@ -1,4 +1,4 @@
-/** The versions of what cosigners send each other in protobuf (`docs/reference/formats.md`). */
+/** The versions of what cosigners send each other in protobuf (`docs/interfaces.md#formats`). */
 
 import { FORMATS, silentLogger } from '@quorumsign/base';
 import { decodeKnowledge } from '@quorumsign/core';

@@ -13,7 +13,7 @@ export const NO_BACKUP_KEY =
 
 /** A backup is for the day when the machine is gone, and the passphrase often goes with it. */
 export const ONLY_PASSPHRASE: string =
-  "Only a passphrase opens the backup. If that is kept only on the cosigner's machine, the backup is lost with it. Keep a copy of the passphrase elsewhere, or set up a backup key: see docs/operation/backing-up.md";
+  "Only a passphrase opens the backup. If that is kept only on the cosigner's machine, the backup is lost with it. Keep a copy of the passphrase elsewhere, or set up a backup key: see docs/backups.md";
 
 /** Why the cosigner would make no backups by itself, or useless ones. */
 export async function backupDirectoryWarnings(home: string, { backup, keys }: Config): Promise<string[]> {

@@ -95,6 +95,6 @@ async function chooseSeal(
   const passphrase = await findPassphrase(context, { passphraseFile, command, isNew });
   if (passphrase !== undefined) return { passphrase, workFactor: context.shareWorkFactor };
   throw usageError(
-    'A backup is always encrypted. Give --passphrase-file FILE, or set up a backup key: see docs/operation/backing-up.md',
+    'A backup is always encrypted. Give --passphrase-file FILE, or set up a backup key: see docs/backups.md',
   );
 }

@@ -1,6 +1,6 @@
 /**
  * Rules that concern several values of a configuration. The most important one is t > n/2: then
- * there are not enough shares to sign two messages at one height (`docs/internals/safety.md`). This
+ * there are not enough shares to sign two messages at one height (`docs/safety.md`). This
  * file also calculates the safety margin. A low margin causes a warning, not an error.
  */
 

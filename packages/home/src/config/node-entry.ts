@@ -78,11 +78,14 @@ const fingerprints = z.array(text(fingerprintProblem)).max(ALLOWED_MAX).default(
 
 const tls = z
   .strictObject({
-    mode: z.enum(TLS_MODES, `expected one of ${TLS_MODES.join(', ')}`),
-    certificate: path.optional(),
-    key: path.optional(),
-    clientCa: path.optional(),
-    allowed: z.strictObject({ subjectAltNames: names, fingerprints }).optional(),
+    mode: z.enum(TLS_MODES, `expected one of ${TLS_MODES.join(', ')}`).describe('Only mutual checks who asks'),
+    certificate: path.optional().describe('What the nodes see, in PEM, with its intermediates'),
+    key: path.optional().describe('Its key, with mode 600 and no passphrase'),
+    clientCa: path.optional().describe('The root CAs of the nodes'),
+    allowed: z
+      .strictObject({ subjectAltNames: names, fingerprints })
+      .optional()
+      .describe('Serves only nodes with one of these subjectAltNames or SHA-256 fingerprints'),
   })
   .transform((found, context): NodeTlsConfig => {
     const { mode, certificate, key, clientCa, allowed } = found;
@@ -112,10 +115,10 @@ const KEYS: Readonly<Record<TlsMode, readonly string[]>> = {
 
 export const nodeEntry = z
   .strictObject({
-    address: addressText.optional(),
-    listen: listenText.optional(),
+    address: addressText.optional().describe('A node that the cosigners dial: tcp://, unix:// or noise://'),
+    listen: listenText.optional().describe('Where a node dials the cosigners: grpc://HOST:PORT'),
     tls: tls.optional(),
-    relay: relayName.optional(),
+    relay: relayName.optional().describe('The name of the relay at this address'),
   })
   .transform(({ address, listen, tls, relay }, context): NodeConfig => {
     const fail = (message: string): never => {

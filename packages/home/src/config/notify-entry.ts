@@ -46,18 +46,24 @@ const CHAT = 'give the id of a chat, such as -1001234567890, or "@name" of a cha
 
 export const notifyEntry = z
   .strictObject({
-    pagerduty: z.union([file, z.strictObject({ file, api })], `${NAME_A_FILE}, or { file: FILE, api: URL }`).optional(),
+    pagerduty: z
+      .union([file, z.strictObject({ file, api })], `${NAME_A_FILE}, or { file: FILE, api: URL }`)
+      .optional()
+      .describe('A file with the integration key, or { file, api } for another region'),
     telegram: z
       .strictObject(
         { file, chat: z.union([z.int(), z.string().regex(/^(-?\d+|@\w+)$/, CHAT)], CHAT), api },
         "give { file: FILE, chat: ID }, with the bot's token in that file",
       )
-      .optional(),
-    slack: file.optional(),
-    discord: file.optional(),
-    webhook: file.optional(),
-    heartbeat: file.optional(),
-    proxy: origin(/^http:\/\/[^\s/?#@]+\/?$/, 'http://10.0.1.2:3128'),
+      .optional()
+      .describe(
+        '{ file, chat }: a file with the bot\'s token, and a chat\'s id or "@name". api names a server of your own',
+      ),
+    slack: file.optional().describe('A file with the URL of an incoming webhook'),
+    discord: file.optional().describe('A file with the URL of a webhook'),
+    webhook: file.optional().describe('A file with any URL that takes our JSON'),
+    heartbeat: file.optional().describe('A file with a URL that is called while the cluster can sign'),
+    proxy: origin(/^http:\/\/[^\s/?#@]+\/?$/, 'http://10.0.1.2:3128').describe('An HTTP proxy for all of them'),
   })
   .optional();
 

@@ -23,7 +23,15 @@ const uniqueId = z
   .max(CELESTIA_PREFIX_CHARACTERS_MAX);
 
 export const rawBytesEntry = z
-  .strictObject({ celestia: list(uniqueId), signBytes: list(domain), secondExtension: list(domain) })
+  .strictObject({
+    celestia: list(uniqueId).describe("Prefixes of the unique ids that Celestia's SignRawBytes may have"),
+    signBytes: list(domain).describe(
+      'Prefixes for SignBytes of CometBFT 1.0, of 8 to 64 characters; not beside celestia',
+    ),
+    secondExtension: list(domain).describe(
+      'Prefixes for the second extension of CometBFT 2.0, which panics without one if its chain has extensions',
+    ),
+  })
   .superRefine(({ celestia, signBytes }, context) => {
     if (celestia === undefined || signBytes === undefined) return;
     const message =

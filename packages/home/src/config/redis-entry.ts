@@ -19,23 +19,26 @@ const name = z.string().min(1, 'expected a name');
 
 export const redisEntry = z
   .strictObject({
-    url,
-    /** What the Sentinels at `url` call the master. */
-    sentinel: name.optional(),
-    /** A Redis Cluster; `url` has some of its servers. */
-    cluster: z.boolean().default(false),
-    username: name.optional(),
-    passwordFile: path.optional(),
-    sentinelPasswordFile: path.optional(),
-    caFile: path.optional(),
-    /** A client certificate, and its private key. */
-    certificateFile: path.optional(),
-    keyFile: path.optional(),
+    url: url.describe('redis://HOST:PORT/DATABASE or rediss://; a list with sentinel or cluster'),
+    sentinel: name.optional().describe('What the Sentinels at url call the master'),
+    cluster: z.boolean().default(false).describe('url has servers of a Redis Cluster'),
+    username: name.optional().describe('The Redis user'),
+    passwordFile: path.optional().describe('Its password, with mode 600'),
+    sentinelPasswordFile: path.optional().describe("The Sentinels' password"),
+    caFile: path.optional().describe('A private CA'),
+    certificateFile: path.optional().describe('A client certificate'),
+    keyFile: path.optional().describe('Its key, with mode 600'),
     stream: z
       .string()
       .regex(STREAM_PATTERN, 'expected a name of at most 128 letters, digits, dots, colons, dashes and underscores')
-      .default('quorumsign'),
-    maxLength: z.int().min(1000, 'expected at least 1000').max(1_000_000_000).default(100_000),
+      .default('quorumsign')
+      .describe('The key of the stream, which clusters can share'),
+    maxLength: z
+      .int()
+      .min(1000, 'expected at least 1000')
+      .max(1_000_000_000)
+      .default(100_000)
+      .describe('Redis drops the oldest events above about this number'),
   })
   .superRefine(({ url: urls, sentinel, cluster, sentinelPasswordFile, certificateFile, keyFile }, context) => {
     const fail = (key: string, message: string) => context.addIssue({ code: 'custom', path: [key], message });

@@ -18,11 +18,11 @@ export interface RpcConfig {
 
 const path = z.string().min(1, 'expected a path').max(CHARACTERS_MAX);
 const withFiles = z.strictObject({
-  url: z.string(),
-  caFile: path.optional(),
-  headersFile: path.optional(),
-  passwordFile: path.optional(),
-  proxy: z.string().max(CHARACTERS_MAX).optional(),
+  url: z.string().describe('http://, https:// or tcp://. A plain URL can stand for the whole entry'),
+  caFile: path.optional().describe('A private CA, in place of the public ones'),
+  headersFile: path.optional().describe('Lines of "Name: value", with mode 600'),
+  passwordFile: path.optional().describe("The password of the URL's user, with mode 600"),
+  proxy: z.string().max(CHARACTERS_MAX).optional().describe('An HTTP proxy. HTTP_PROXY is not read'),
 });
 
 const endpoint = z

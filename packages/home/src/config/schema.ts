@@ -90,9 +90,11 @@ function integer(min: number, max: number) {
 
 const limits = z
   .strictObject({
-    heightJump: integer(1, 1_000_000).default(DEFAULT_LIMITS.heightJump),
+    heightJump: integer(1, 1_000_000)
+      .default(DEFAULT_LIMITS.heightJump)
+      .describe('How many heights a node may be ahead of where the chain can be'),
     ...RETIRED_LIMITS,
-    roundMax: integer(0, 2_147_483_647).default(DEFAULT_LIMITS.roundMax),
+    roundMax: integer(0, 2_147_483_647).default(DEFAULT_LIMITS.roundMax).describe('The highest round that is signed'),
   })
   .prefault({});
 
@@ -111,31 +113,38 @@ const floor = z
   .optional();
 
 const chain = z.strictObject({
-  chainId: chainIdText,
-  /**
-   * This chain has the key of that one: it was upgraded, and has a new id. Ignored once it has a
-   * share.
-   */
-  keyOf: chainIdText.optional(),
+  chainId: chainIdText.describe("The chain_id of the chain's genesis file"),
+  keyOf: chainIdText.optional().describe('The former id of a chain that was upgraded. This one gets the same key'),
   nodes: z.array(nodeEntry).max(NODES_MAX, `a chain can have at most ${NODES_MAX} nodes`).default([]),
   rpc: rpcEntry,
   limits,
-  extensions: z.enum(SIGN_EXTENSIONS, `expected one of ${SIGN_EXTENSIONS.join(', ')}`).default('when-wanted'),
+  extensions: z
+    .enum(SIGN_EXTENSIONS, `expected one of ${SIGN_EXTENSIONS.join(', ')}`)
+    .default('when-wanted')
+    .describe(
+      'never saves a signature at each height. CometBFT 0.38.0 to 0.38.10, and chains with vote extensions, panic with it',
+    ),
   rawBytes: rawBytesEntry,
-  /** Whose votes an overloaded leader signs first. Without it: normal. */
-  priority: z.enum(['high', 'normal', 'low'], 'expected high, normal or low').optional(),
-  floor,
-  /** Another signer has the key. A store without a mark signs nothing until `quorumsign resume`. */
-  standBy: z.boolean('expected true or false').optional(),
-  /** How long the nodes may ask for no vote. Without it, that follows from the chain's blocks. */
-  silenceAfter: duration(10_000, 365 * 86_400_000).optional(),
-  /**
-   * The cosigners make the key together: `quorumsign keys generate`. Without it, the home must have
-   * a share.
-   */
-  key: z.literal('generate', 'expected generate').optional(),
-  /** They may make its next key together: `quorumsign keys next`. */
-  nextKey: z.literal('generate', 'expected generate').optional(),
+  priority: z
+    .enum(['high', 'normal', 'low'], 'expected high, normal or low')
+    .optional()
+    .describe('Whose votes an overloaded leader signs first; default normal'),
+  floor: floor.describe('Nothing up to this height is signed. 0 says that the key has never signed'),
+  standBy: z
+    .boolean('expected true or false')
+    .optional()
+    .describe('An entry that appears with it waits for resume. Removing the line releases nothing'),
+  silenceAfter: duration(10_000, 365 * 86_400_000)
+    .optional()
+    .describe('How long the nodes may ask for no vote, as with blocks on demand; default by the block time'),
+  key: z
+    .literal('generate', 'expected generate')
+    .optional()
+    .describe('The cosigners make a new key together, if the chain has none'),
+  nextKey: z
+    .literal('generate', 'expected generate')
+    .optional()
+    .describe("The cosigners may make the chain's next key together"),
 });
 
 const backupKey = z.string().superRefine((text, context) => {
@@ -143,63 +152,106 @@ const backupKey = z.string().superRefine((text, context) => {
   if (message !== undefined) context.addIssue({ code: 'custom', message });
 });
 
-const cosigner = z.strictObject({ name: cosignerName, id: integer(1, 65_535), address: peerAddress });
+const cosigner = z.strictObject({
+  name: cosignerName,
+  id: integer(1, 65_535).describe('The identifier of its key share'),
+  address: peerAddress,
+});
 
 export const configSchema = z.strictObject({
-  /** Of this file's format. A file without it has version 1, which is never written out. */
-  version: z.literal(FORMATS.configuration.version, `expected ${FORMATS.configuration.version}`).optional(),
-  cluster: clusterName,
-  cosigner: cosignerName,
-  threshold: integer(1, COSIGNERS_MAX),
+  version: z
+    .literal(FORMATS.configuration.version, `expected ${FORMATS.configuration.version}`)
+    .optional()
+    .describe("The version of the file's format"),
+  cluster: clusterName.describe("The cluster's name, which is in every certificate"),
+  cosigner: cosignerName.describe("This cosigner's name"),
+  threshold: integer(1, COSIGNERS_MAX).describe('How many cosigners a signature needs: more than half'),
   cosigners: z
     .array(cosigner)
     .min(2, 'expected at least 2 cosigners')
     .max(COSIGNERS_MAX, `a cluster has at most ${COSIGNERS_MAX} cosigners`),
-  peer: z.strictObject({ listen: hostPort }),
-  /** By cosigner: the address at which this one dials it, instead of the one that its epoch has. */
-  peers: z.record(cosignerName, peerAddress).default({}),
+  peer: z.strictObject({ listen: hostPort.describe('Where the other cosigners connect') }),
+  peers: z
+    .record(cosignerName, peerAddress)
+    .default({})
+    .describe('Dials a cosigner at another address than its own: { beta: "HOST:PORT" }'),
   chains: z
     .array(chain)
     .min(1, 'expected at least one chain')
     .max(CHAINS_MAX, `a cluster signs for at most ${CHAINS_MAX} chains`),
   keys: z
     .strictObject({
-      /** How often the cosigners make new shares by themselves. */
-      refresh: duration(10_000, 3650 * 86_400_000).optional(),
-      /** Recipients of age. Their private keys are offline, and open every share file too. */
-      backup: z.array(backupKey, 'expected a list of public age keys: [age1…]').max(BACKUP_KEYS_MAX).default([]),
-      /** A program and its arguments. It prints the passphrase of this home. */
-      passphraseCommand: passphraseCommandEntry,
+      refresh: duration(10_000, 3650 * 86_400_000)
+        .optional()
+        .describe('How often the cosigners make new key shares by themselves, such as 30d'),
+      backup: z
+        .array(backupKey, 'expected a list of public age keys: [age1…]')
+        .max(BACKUP_KEYS_MAX)
+        .default([])
+        .describe('Public X25519 keys of age, whose private keys open the backups and the key shares'),
+      passphraseCommand: passphraseCommandEntry.describe(
+        "A program with its absolute path and its arguments, which prints the home's passphrase",
+      ),
     })
     .prefault({}),
   backup: z
     .strictObject({
-      /** The cosigner writes a backup there whenever its shares, configuration or certificates change. */
-      directory: z.string().regex(/^\//, 'expected an absolute path, on another disk than the home').optional(),
-      /** A missing backup is a warning, and a scheduled refresh waits. Default: whether there is a directory. */
-      required: z.boolean().optional(),
+      directory: z
+        .string()
+        .regex(/^\//, 'expected an absolute path, on another disk than the home')
+        .optional()
+        .describe('Where the cosigner writes its own backups. It needs keys.backup'),
+      required: z
+        .boolean()
+        .optional()
+        .describe('A missing backup is a warning, and a scheduled refresh waits for it; default true with a directory'),
     })
     .optional(),
   notify: notifyEntry,
   raft: z
     .strictObject({
-      heartbeat: duration(10, 10_000).prefault('100ms'),
-      election: duration(50, 60_000).prefault('300ms'),
+      heartbeat: duration(10, 10_000).prefault('100ms').describe('How often the leader tells the others that it lives'),
+      election: duration(50, 60_000)
+        .prefault('300ms')
+        .describe('How long they wait for a silent leader: at least three heartbeats, and ten round trips'),
     })
     .prefault({}),
-  signing: z.strictObject({ deadline: duration(100, 60_000).prefault('2500ms') }).prefault({}),
-  http: z.strictObject({ listen: listenAddress.default('127.0.0.1:7080') }).prefault({}),
+  signing: z
+    .strictObject({
+      deadline: duration(100, 60_000)
+        .prefault('2500ms')
+        .describe("How long a request may wait. Then the node's connection is closed without an answer"),
+    })
+    .prefault({}),
+  http: z
+    .strictObject({
+      listen: listenAddress
+        .default('127.0.0.1:7080')
+        .describe('Where the status page, the metrics and the health checks are, without authentication'),
+    })
+    .prefault({}),
   audit: z
     .strictObject({
-      /** Largest size of the history. */
-      megabytes: z.int().min(10, 'expected at least 10').max(1_000_000).default(256),
-      /** The history may grow to this for each chain, and is compressed. */
-      megabytesPerChain: z.int().min(0).max(100_000).optional(),
+      megabytes: z
+        .int()
+        .min(10, 'expected at least 10')
+        .max(1_000_000)
+        .default(256)
+        .describe('The size of the history'),
+      megabytesPerChain: z
+        .int()
+        .min(0)
+        .max(100_000)
+        .optional()
+        .describe('Compresses the history, and raises its size to this for each chain; default 40 above 32 chains'),
       redis: redisEntry.nullable().default(null),
     })
     .prefault({}),
   log: z
-    .strictObject({ level: z.enum(LOG_LEVELS).default('info'), format: z.enum(LOG_FORMATS).default('json') })
+    .strictObject({
+      level: z.enum(LOG_LEVELS).default('info').describe('The least severe level that is logged'),
+      format: z.enum(LOG_FORMATS).default('json').describe('The form of the log'),
+    })
     .prefault({}),
 });
 

@@ -31,7 +31,7 @@ const BESIDE: Readonly<Record<string, string>> = {
   rpc: 'shows missed blocks and a second signer; no endpoint is trusted',
   standBy: 'a new store signs nothing until quorumsign resume',
   extensions: 'or never, on a chain without vote extensions: saves a signature a height',
-  keys: 'age1…: public keys whose offline private keys open backups (docs/operation/backing-up.md)',
+  keys: 'age1…: public keys whose offline private keys open backups (docs/backups.md)',
   raft: 'longer where the cosigners are far apart: election at least 10 round trips',
   signing: 'after this no answer is given and the node turns to another cosigner',
   http: '/healthz /readyz /metrics /status, and the page at /',

@@ -137,7 +137,7 @@ export function renderValues(homes: readonly Settings[], beginnings: readonly Be
  helm upgrade brings changes to all cosigners. They take new nodes, limits and certificates over while they run, within a
  minute or two. For anything else, the chart replaces one pod after the other.
 
- config: quorumsign.yaml of every cosigner (docs/reference/configuration.md).
+ config: quorumsign.yaml of every cosigner (docs/settings.md).
  cosigners.only: such as [alpha], if this release has only alpha, and the others are in other clusters.
  cosigners.members: for one alone: zone, nodeSelector, config.`;
   return helmYaml(values);

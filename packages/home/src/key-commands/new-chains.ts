@@ -56,7 +56,7 @@ export function assertRoom(wanted: readonly WantedChain[], { config, onDisk }: E
   const all = new Set([...idsOf(config.chains), ...idsOf(wanted), ...onDisk.map(chainOfKeyId)]);
   if (all.size > CHAINS_MAX)
     throw usageError(
-      `this cluster would have the keys of ${all.size} chains, and can have ${CHAINS_MAX}. Remove a chain for good (docs/operation/many-chains.md), or make another cluster`,
+      `this cluster would have the keys of ${all.size} chains, and can have ${CHAINS_MAX}. Remove a chain for good (docs/chains.md), or make another cluster`,
     );
 }
 

@@ -135,7 +135,7 @@ export interface NextKeyRequest extends ConfiguredHome {
 }
 
 /**
- * Splits a key from a file as the next key of a chain (ADR 28). `writeSplit` writes the shares.
+ * Splits a key from a file as the next key of a chain. `writeSplit` writes the shares.
  *
  * @throws Problem `USAGE`, `HOME`, `WOULD_OVERWRITE`, `key`
  */

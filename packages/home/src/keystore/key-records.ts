@@ -1,5 +1,5 @@
 /**
- * What a home keeps under a key's address, where files of an older key cannot overwrite it (ADR 28).
+ * What a home keeps under a key's address, where files of an older key cannot overwrite it.
  *
  * A *spare* is a second copy of a share, in the folder `@<chain>@<address>@<role>/` beside it. The
  * empty file `shares/@<chain>@<address>@removed` says that an operator has removed a key, in every

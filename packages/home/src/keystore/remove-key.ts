@@ -1,5 +1,5 @@
 /**
- * Destroys the shares of one of a chain's two keys, on an operator's word (ADR 28).
+ * Destroys the shares of one of a chain's two keys, on an operator's word.
  *
  * One new file records the removal. `restore-keys.ts` then does the same as for old files that were
  * copied in: the next key takes the place of the old one. After a crash the next start goes on.

@@ -37,10 +37,10 @@ async function settleSpare(spare: KeyRecord, { folder, key, next, removed }: Cha
   await ((await isThere(path)) ? removeSpare(spare) : renamePrivate(spare.path, path));
 }
 
-const SEE = 'See "Old files in a home" in docs/operation/a-new-consensus-key.md';
+const SEE = 'See docs/keys.md#old-files-in-a-home';
 
 /**
- * The words for files of an older key that were copied into a home (ADR 28). It changes nothing, so the
+ * The words for files of an older key that were copied into a home. It changes nothing, so the
  * cosigner may be running.
  *
  * @param directory - the `shares` folder of a home

@@ -1,5 +1,5 @@
 /**
- * The seed of a key, encrypted so that only the key's secret scalar opens it (ADR 40). Pure.
+ * The seed of a key, encrypted so that only the key's secret scalar opens it (docs/safety.md#the-sealed-seed). Pure.
  *
  *     version (1) ‖ public key (32) ‖ seed XOR pad (32) ‖ signature (64)
  *

@@ -1,6 +1,6 @@
 /**
  * `shares/sealed-seed-ADDRESS.json`: one file for each key that has a seed, whatever its epoch and
- * its chain ids are (ADR 40).
+ * its chain ids are.
  *
  * The name has the form of a chain's public part, so backups and restores carry the file. It is longer than
  * any chain id, so no chain can have it.

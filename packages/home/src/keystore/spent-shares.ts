@@ -1,5 +1,5 @@
 /**
- * The one rule by which key shares are destroyed (`docs/internals/epochs.md`).
+ * The one rule by which key shares are destroyed (`core/src/epochs/README.md`).
  *
  * A share is *spent* when its key is safe elsewhere: a change of epoch has passed the key on.
  * The caller names the safe keys. Every other share stays, because it may be among the

@@ -30,8 +30,8 @@ const gnoKey = z.object({ pub_key: gnoTyped, priv_key: gnoTyped }).transform(({ 
 /** What to do if the key was written by another program. */
 const REMEDIES: Partial<Record<FileForm, string>> = {
   horcruxShard:
-    'give the priv_validator_key.json that was split into the shards, or move without it: docs/operation/from-horcrux.md',
-  horcruxPeerKey: 'to move from Horcrux see docs/operation/from-horcrux.md',
+    'give the priv_validator_key.json that was split into the shards, or move without it: docs/move-in.md#from-horcrux',
+  horcruxPeerKey: 'to move from Horcrux see docs/move-in.md#from-horcrux',
   publicShard: 'give it with --shards',
 };
 

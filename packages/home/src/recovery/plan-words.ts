@@ -17,7 +17,7 @@ import type { Config } from '../config/schema.js';
 import { publicKeyForms } from '../keystore/ed25519.js';
 
 export const HEIGHT_ADVICE =
-  'Wait for two more blocks. Then read the newest height from a node of somebody else, or from an explorer. With a lower one, the validator can double sign and be tombstoned. If no block comes, read "The chain stands still" in docs/operation/when-too-few-are-left.md.';
+  'Wait for two more blocks. Then read the newest height from a node of somebody else, or from an explorer. With a lower one, the validator can double sign and be tombstoned. If no block comes, read docs/recovery.md#the-chain-stands-still.';
 
 /** @param answers - undefined before the questions about disks */
 export function draftText(draft: RecoveryDraft | RecoveryPlan, answers?: RecoveryAnswers): string {
@@ -150,7 +150,7 @@ function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string 
     case 'older-shares':
       return `The cluster was in epoch ${epochLabel(warning.latest)} already, but too few machines have its shares. Keys that were added since are not recovered.`;
     case 'later-epochs-unknown':
-      return `Too few original stores are here to know that the members have not changed since epoch ${epochLabel(from)}. If you have changed none since these shares were made, go on. Otherwise the later machines can still sign: see "The backups are older than the cluster" in docs/by-hand/recovering.md.`;
+      return `Too few original stores are here to know that the members have not changed since epoch ${epochLabel(from)}. If you have changed none since these shares were made, go on. Otherwise the later machines can still sign: see "The backups are older than the cluster" in docs/separate-administrators.md#a-recovery.`;
   }
 }
 

@@ -3,7 +3,7 @@
 import { shellWord } from '@quorumsign/base';
 import { epochLabel, refusalText as gateText, type HeldEpoch, type RecoveryRefusal } from '@quorumsign/core';
 
-export const OLD_BACKUPS = '"The backups are older than the cluster" in docs/by-hand/recovering.md';
+export const OLD_BACKUPS = 'docs/recovery.md#the-backups-are-old';
 
 export function refusalText(refusal: RecoveryRefusal): string {
   switch (refusal.kind) {

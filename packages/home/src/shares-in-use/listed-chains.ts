@@ -115,7 +115,7 @@ export async function checkRoom(
   for (const { chainId } of wanted) {
     if (counted.size < CHAINS_MAX) counted.add(chainId);
     if (counted.has(chainId)) continue;
-    const problem = `${chainId} gets no key: a cluster can have the keys of ${CHAINS_MAX} chains, and removed chains count while they have shares. Remove a chain for good (docs/operation/many-chains.md), or make another cluster`;
+    const problem = `${chainId} gets no key: a cluster can have the keys of ${CHAINS_MAX} chains, and removed chains count while they have shares. Remove a chain for good (docs/chains.md), or make another cluster`;
     const error = new Problem('HOME', problem);
     if (bad === undefined) throw error;
     bad.add(chainId, error);

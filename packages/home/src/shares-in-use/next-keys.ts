@@ -1,5 +1,5 @@
 /**
- * The next keys of a home, and `next-keys.json`, which says from which heights they count (ADR 28).
+ * The next keys of a home, and `next-keys.json`, which says from which heights they count.
  * The file has nothing secret, and the other cosigners know the same.
  */
 

@@ -22,7 +22,7 @@ export const RECORD_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * The log position of a cosigner's store: the store id and the number of synced batches. The number
- * never falls (`docs/internals/protocol.md`, 'The rollback fence').
+ * never falls (`core/src/signing/README.md`, 'The rollback fence').
  */
 export interface Position {
   /**

@@ -41,7 +41,7 @@ export interface NodeProposal {
 }
 
 /**
- * What a relay says in each ping (ADR 41).
+ * What a relay says in each ping.
  *
  * - `asked`: the node uses the relay, and the relay asks this cosigner first.
  * - `spare`: the same, but it asks another cosigner first.

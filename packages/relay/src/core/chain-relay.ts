@@ -1,5 +1,5 @@
 /**
- * Decides everything for one chain (ADR 41): it answers the node from what the cosigners reply, and says
+ * Decides everything for one chain: it answers the node from what the cosigners reply, and says
  * when the node is dialled and when it is left. It has no socket, and its clock is a parameter.
  */
 

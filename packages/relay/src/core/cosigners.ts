@@ -22,7 +22,7 @@ export function witnessesOf({ members, threshold }: { readonly members: number; 
 
 export class Cosigners {
   links: readonly Link[] = [];
-  /** It stays the same as long as it answers first, because the leadership follows the requests (ADR 22). */
+  /** It stays the same as long as it answers first, because the leadership follows the requests. */
   preferred: Link | undefined;
   readonly #clock: Clock;
   /** By name: when it hung up after a refusal. */

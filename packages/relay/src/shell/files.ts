@@ -53,7 +53,7 @@ export async function loadConfig(file: string): Promise<ConfigFile> {
     document = parse(text, { logLevel: 'error' });
     assertKnownVersion('configuration', versionKey(document), 'it');
   } catch (cause) {
-    throw badFile('RELAY_CONFIG', `${file}: ${messageOf(cause).split(':\n')[0]}. See docs/nodes/relay.md`, {
+    throw badFile('RELAY_CONFIG', `${file}: ${messageOf(cause).split(':\n')[0]}. See docs/nodes.md#the-relay`, {
       cause,
     });
   }

@@ -61,7 +61,7 @@ export class RecordDisk implements Disk {
       opened(new Error('the disk is full'));
       return;
     }
-    // Recovered state is synced again before it is used (`docs/internals/protocol.md`, 'The disk').
+    // Recovered state is synced again before it is used (`core/src/signing/README.md`, 'The disk').
     for (const batch of this.#written.splice(0)) this.#keep(batch);
     this.#lied = false;
     this.#acknowledged = this.#batches;

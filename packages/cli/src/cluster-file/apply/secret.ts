@@ -35,7 +35,7 @@ export async function trySecret(host: Host, command?: string[]): Promise<void> {
     if (!isProblem(error, 'MACHINE_FAILED')) throw error;
     const kept = command ? 'its keys.passphraseCommand was not changed' : 'it was not stopped. Keep it running';
     throw refused(
-      `${host.name} could not open its key shares at a start, so ${kept}. See docs/operation/machines.md#the-secret\n${error.text}`,
+      `${host.name} could not open its key shares at a start, so ${kept}. See docs/backups.md#the-passphrase-of-a-home\n${error.text}`,
     );
   });
 }

@@ -27,7 +27,7 @@ const HEAD = `# yaml-language-server: $schema=${SCHEMA_FILE}
 # After each edit: quorumsign cluster apply
 `;
 const NOTIFY_HINT = `
-# To hear of trouble, save a webhook's URL in a file. docs/operation/alerts.md has the other services.
+# To hear of trouble, save a webhook's URL in a file. docs/monitoring.md has the other services.
 # notify: { slack: notify/slack }
 `;
 const COMMENTS: Readonly<Record<string, string>> = {
@@ -40,6 +40,10 @@ const COMMENTS: Readonly<Record<string, string>> = {
     'address: where the other cosigners dial it. ssh: a login as root, or add "sudo: true".\nFor a new machine, change the entry to a new name, and add "replaces: OLD_NAME".',
   chains:
     'Entries as in quorumsign.yaml. A keyFile is split on this computer, and its chain stands by until\nyou resume it. For a new validator, write "key: generate" in its place.\nA new chain needs rpc, which shows a second signer, or "rpc: none".',
+  relays:
+    'A relay runs on the machine of a node, and keeps it voting when a cosigner loses its power.\naddress: where the cosigners dial it. node: the priv_validator_laddr that you will give the node.\nFor a node without a relay, give its chain: nodes: [{ address: "tcp://HOST:26659" }]',
+  notify:
+    'Where alerts go. Save each URL in its file: a webhook of Slack, and a heartbeat that alarms when it stops.\ndocs/monitoring.md has PagerDuty, Telegram and Discord. For no alerts, write notify: {}',
   settings: 'More of quorumsign.yaml. A cosigner can have settings of its own, too.',
 };
 
@@ -91,7 +95,8 @@ export async function initFile(context: ClusterContext, request: InitRequest): P
 }
 
 function example(): ClusterFile {
-  const chain = { chainId: 'my-chain-1', keyFile: 'priv_validator_key.json' };
+  const chainId = 'my-chain-1';
+  const relayed = { chainId, address: 'node.example:26670', node: 'tcp://127.0.0.1:26669' };
   return {
     cluster: 'my-cluster',
     threshold: 2,
@@ -100,7 +105,11 @@ function example(): ClusterFile {
       address: `${name}.example:7070`,
       ssh: `root@${name}.example`,
     })),
-    chains: [{ ...chain, nodes: [{ address: 'tcp://node.example:26659' }], rpc: ['http://node.example:26657'] }],
+    chains: [
+      { chainId, keyFile: 'priv_validator_key.json', rpc: ['http://node.example:26657', 'https://rpc.example'] },
+    ],
+    relays: [{ name: 'sentry', ssh: 'root@node.example', chains: [relayed] }],
+    notify: { slack: 'notify/slack', heartbeat: 'notify/heartbeat' },
   };
 }
 
@@ -187,5 +196,5 @@ function render(file: ClusterFile): string {
     if (isScalar(key) && comment !== undefined)
       Object.assign(key, { commentBefore: comment.replace(/^/gm, ' '), spaceBefore: true });
   }
-  return `${HEAD}\n${document.toString({ lineWidth: 0 })}${file.settings?.notify ? '' : NOTIFY_HINT}`;
+  return `${HEAD}\n${document.toString({ lineWidth: 0 })}${(file.notify ?? file.settings?.notify) ? '' : NOTIFY_HINT}`;
 }

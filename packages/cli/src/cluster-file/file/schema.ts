@@ -40,31 +40,45 @@ const rpcOrNone = z.union([endpoints, z.literal('none')], {
 
 /** Whether a chain may be signed is for `resume` and `pause` to say, so the file has no floor. */
 const chain = shape.chains.element.omit({ floor: true, standBy: true, nextKey: true }).extend({
-  rpc: rpcOrNone.optional().describe('A new chain needs it. Only none takes the last endpoint away'),
+  rpc: rpcOrNone.optional().describe('A list of RPC endpoints, or none. A new chain needs one of the two'),
 });
 
 const cosigner = z.strictObject({
-  name: cosignerName,
+  name: cosignerName.describe('A name that no former member has had'),
   address: peerAddress.describe('Where the other cosigners dial this one'),
-  ssh: argument.regex(/^[\w.@:/%[\]-]+$/, 'give a destination of ssh, such as root@10.0.1.5').optional(),
-  kubectl: z.strictObject({ namespace: argument, context: argument.optional() }).optional(),
-  local: z.literal(true).optional(),
+  ssh: argument
+    .regex(/^[\w.@:/%[\]-]+$/, 'give a destination of ssh, such as root@10.0.1.5')
+    .optional()
+    .describe('The login to its machine, such as root@10.0.1.5'),
+  kubectl: z
+    .strictObject({ namespace: argument, context: argument.optional() })
+    .optional()
+    .describe('In place of ssh: the namespace and context of its pod'),
+  local: z.literal(true).optional().describe('In place of ssh: it is on this computer'),
   sudo: z.boolean().optional().describe('The login is not root, and may use sudo without a password'),
-  home: argument.optional().describe('A home that you start yourself, without the service'),
+  home: argument
+    .optional()
+    .describe('An existing home that you start yourself. Log in as its owner, with the command in the PATH'),
   replaces: cosignerName.optional().describe('The member that leaves for this one'),
-  release: release.optional(),
-  settings: settings.optional(),
-  chains: z.record(chainIdText, chain.omit({ chainId: true }).partial()).optional(),
+  release: release.optional().describe('Its own archive'),
+  settings: settings.optional().describe('Its own settings'),
+  chains: z
+    .record(chainIdText, chain.omit({ chainId: true }).partial())
+    .optional()
+    .describe('Its own parts of entries: { ID: { nodes: […] } }'),
 });
 
-const relay = cosigner.pick({ name: true, sudo: true, release: true }).extend({
-  ssh: cosigner.shape.ssh.unwrap(),
-  http: argument.optional().describe('Where it serves its health and metrics'),
+const relay = cosigner.pick({ sudo: true, release: true }).extend({
+  name: cosignerName.describe('Its name in plans and for --only'),
+  ssh: cosigner.shape.ssh.unwrap().describe("The login to the node's machine, which has one relay"),
+  http: argument.optional().describe('Where it serves its health and metrics, without authentication'),
   chains: z.array(
     z.strictObject({
-      chainId: chainIdText,
+      chainId: chainIdText.describe('A relay serves one node of each chain'),
       address: peerAddress.describe('Where the cosigners dial the relay'),
-      listen: argument.optional().describe('Without it: the port of address, on every interface'),
+      listen: argument
+        .optional()
+        .describe('Where it listens; default the port of address on every interface, unless address is loopback'),
       node: argument.describe("The node's priv_validator_laddr, such as tcp://127.0.0.1:26669"),
     }),
   ),
@@ -73,9 +87,9 @@ const relay = cosigner.pick({ name: true, sudo: true, release: true }).extend({
 const fields = z.strictObject({
   cluster: shape.cluster,
   threshold: shape.threshold,
-  release: release.optional().describe('The archive that is installed on each machine'),
-  sshConfig: argument.optional(),
-  offline: argument.optional().describe('The directory with the CA and the backup keys'),
+  release: release.optional().describe('The archive for each machine. A SHA256SUMS beside it is checked'),
+  sshConfig: argument.optional().describe('A file in place of your own configuration of ssh'),
+  offline: argument.optional().describe('The directory with the CA and the backup keys; default offline'),
   backups: argument.optional().describe('The directory for the fetched backups; default backups'),
   cosigners: z.array(cosigner).min(2, 'give at least 2 cosigners'),
   chains: z
@@ -91,7 +105,8 @@ const fields = z.strictObject({
       chains: z.array(chainIdText).optional(),
       relays: z.array(cosignerName).optional(),
     })
-    .optional(),
+    .optional()
+    .describe('The cosigners, chains and relays that are to go. Leaving one out of the file removes nothing'),
 });
 
 export const clusterSchema = fields.superRefine((file, context) => {

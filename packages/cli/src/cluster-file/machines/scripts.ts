@@ -1,5 +1,5 @@
 /**
- * What root does on a machine with systemd, as in docs/operation/installing-as-a-service.md. These
+ * What root does on a machine with systemd, as in docs/separate-administrators.md#the-service. These
  * are shell scripts, because the program may not be there yet. Their texts are fixed: every value
  * comes as an argument. Each can be repeated after a kill.
  */

@@ -12,7 +12,7 @@ const PLAIN = '/etc/credstore/quorumsign.passphrase';
 const IN_USE = `/run/credentials/${SERVICE}.service/passphrase`;
 /** The kernel makes it for a TPM 2.0. */
 const TPM = '/dev/tpmrm0';
-const TPM_REFUSED = `This machine has a TPM, which systemd-creds cannot use. Install tpm2-tools there, and run this again. See docs/operation/machines.md#the-tpm`;
+const TPM_REFUSED = `This machine has a TPM, which systemd-creds cannot use. Install tpm2-tools there, and run this again. See docs/backups.md#the-passphrase-of-a-home`;
 const DROP_IN = `${UNIT}.d/10-cluster-apply.conf`;
 /** The settings of a unit that give a secret, or decide what its command can reach. None runs a program. */
 const SURROUNDINGS =

@@ -1,4 +1,4 @@
-/** Where a cosigner lives under systemd, as in docs/operation/installing-as-a-service.md. */
+/** Where a cosigner lives under systemd, as in docs/separate-administrators.md#the-service. */
 
 export const SERVICE = 'quorumsign';
 export const SERVICE_HOME = '/var/lib/quorumsign';

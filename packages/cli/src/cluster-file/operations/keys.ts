@@ -40,7 +40,7 @@ export async function makeNextKey(session: Session, request: OperationRequest<'k
   const answer = await runOn(session, best(session), operation, { output });
   if (!whileHeld || answer.code !== 0) return answer;
   const text =
-    'Every cosigner has the key. Send no transaction, and keep the key file. Go on with docs/operation/one-file.md#the-wrong-key-was-split';
+    'Every cosigner has the key. Send no transaction, and keep the key file. Go on with docs/move-in.md#the-wrong-key-was-split';
   return { ...answer, text, next: [] };
 }
 

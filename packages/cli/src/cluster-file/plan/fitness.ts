@@ -17,7 +17,7 @@ export function* fitnessProblems(wanted: Wanted, { name, entry, probe }: Seen): 
   const command = passphraseCommandFor(wanted, entry);
   if (!fetches) yield `${name} lacks ${JSON.stringify(command?.[0])}, the program of keys.passphraseCommand`;
   if (!probe.has.files && systemd < SYSTEMD_MIN)
-    yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${systemd || 'none'}. See docs/operation/machines.md`;
+    yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${systemd || 'none'}. See docs/install.md#the-machines`;
   if (release === undefined || (probe.has.release && probe.has.user)) return;
   if (isOlder(release.version, OLDEST_RELEASE))
     yield `${name} needs release ${OLDEST_RELEASE} or newer, and the file names ${release.version}. Correct release`;
@@ -42,7 +42,7 @@ export function lockedOut({ name, probe, hasShares }: Seen): string | undefined 
   if (!hasShares || (state !== 'lost' && state !== 'only-in-use')) return undefined;
   const next =
     state === 'lost'
-      ? 'See docs/by-hand/backing-up.md#the-passphrase-is-lost'
+      ? 'See docs/backups.md#the-passphrase-is-lost'
       : 'Do not stop it. Run quorumsign cluster apply, which makes it anew from the running service';
   return `The credential of ${name} no longer opens, so its cosigner cannot start. ${next}`;
 }

@@ -43,7 +43,7 @@ export function planNewCluster(draft: Draft): void {
   if (trace !== undefined) {
     refusals.push(
       `No machine that answers has a member's home, but ${trace} shows that this cluster was made before. A second one could double sign. ` +
-        'Check the entries and the mounts. If the homes are lost, see docs/operation/when-too-few-are-left.md',
+        'Check the entries and the mounts. If the homes are lost, see docs/recovery.md',
     );
     return;
   }

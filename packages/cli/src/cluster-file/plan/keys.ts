@@ -70,7 +70,7 @@ export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine
     }
     const remedy = hasWholeQuorum(seen)
       ? ', or stop it and empty its home'
-      : '. Keep every home: too few others show all keys. Without a backup, see docs/operation/one-file.md#if-it-does-not-finish';
+      : '. Keep every home: too few others show all keys. Without a backup, see docs/problems.md#what-cluster-apply-says';
     for (const { name } of seen.filter((each) => !keysOf(each).includes(chainId)))
       later.push(`${name} has no key share of ${chainId}. Copy it from its backup${remedy}`);
   }
@@ -115,7 +115,7 @@ export function planOtherKeys({ wanted, seen, later, notes, otherKeys }: Draft):
     otherKeys.push(chainId);
     (isInService(seen, chainId) ? notes : later).push(
       `The cluster has the key ${own.address} for ${chainId}. ${keyFile} is another key, and is not used: ${given}. ` +
-        'If your validator has that address, KEEP THE FILE, and follow docs/operation/one-file.md#the-wrong-key-was-split. ' +
+        'If your validator has that address, KEEP THE FILE, and follow docs/move-in.md#the-wrong-key-was-split. ' +
         "If it is an old key or a node's dummy key, take the line keyFile out",
     );
   }

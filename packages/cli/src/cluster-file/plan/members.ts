@@ -1,5 +1,5 @@
 /**
- * Plans a change of the members (docs/operation/changing-the-members.md). Leaving a member out of the
+ * Plans a change of the members (docs/members.md). Leaving a member out of the
  * file never removes it, because an old file leaves out every newer one.
  */
 
@@ -13,7 +13,7 @@ import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
 import { neverMet, otherChangeText, planOpenings, planWithdrawals } from './unfinished.js';
 import { planSettings } from './upkeep.js';
 
-const BY_HAND = 'docs/by-hand/changing-the-members.md';
+const BY_HAND = 'docs/separate-administrators.md#members';
 type Difference = Omit<MemberChange, 'known' | 'proposer'>;
 
 /** A machine has made the change, so it counts only if it does exactly what the file asks for. */
@@ -189,7 +189,7 @@ function planNewcomers(
   for (const { name, entry } of empty) {
     if (serviceOf(entry) === 'operator')
       refusals.push(
-        `${entry.home} of ${name} is empty. Correct the path, or make its home with members change ${change.add.includes(name) ? '--add' : '--renew'}: ${BY_HAND}`,
+        `${entry.home} of ${name} is empty. Correct the path, or make its home with members change ${change.add.includes(name) ? '--add' : '--renew'} and the --home of a running cosigner: ${BY_HAND}`,
       );
     const settings = firstSettings({ ...wanted, chains: listed }, entry, [], chains);
     const text = `make its home, as ${change.add.includes(name) ? 'a new member' : 'a member that has lost its disk'}`;
@@ -230,7 +230,7 @@ function* problems(draft: Draft, difference: Difference, newcomers: readonly See
   if (wanted.threshold > from.threshold && wanted.threshold === wanted.cosigners.length)
     yield `With the threshold ${wanted.threshold}, one machine that fails stops all signing. If you mean that, see ${BY_HAND}`;
   if (from.members.length - remove.length - renew.length < from.threshold)
-    yield `Fewer than ${from.threshold} members would keep their homes. Replace one at a time${remove.length > 0 ? `: put ${remove.length > 1 ? 'one of ' : ''}${remove.join(', ')} back into the file, if it still has its home` : ''}. If the homes are lost, see docs/operation/when-too-few-are-left.md`;
+    yield `Fewer than ${from.threshold} members would keep their homes. Replace one at a time${remove.length > 0 ? `: put ${remove.length > 1 ? 'one of ' : ''}${remove.join(', ')} back into the file, if it still has its home` : ''}. If the homes are lost, see docs/recovery.md`;
   for (const { name } of newcomers.filter(({ hasStore }) => !hasStore))
     if (seen.some(({ status }) => isLinked(status, name)))
       yield `The machine of ${name} is empty, but the others are connected with ${name}. Correct its entry`;

@@ -36,12 +36,12 @@ export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
     const installed = [status?.version, machine.probe?.linked].flatMap((text) => text?.match(/\d+\.\d+\.\d+/) ?? []);
     const newer = installed.find((each) => isOlder(version ?? '', each));
     if (newer !== undefined)
-      return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/operation/stopping-and-upgrading.md`;
+      return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/cluster-file.md#upgrades`;
     if (machine.delivery?.isAccepted) return [];
     if (!machine.hasStore && (machine.hasShares || status !== undefined))
       return hasWholeQuorum(seen)
         ? `${name} has lost its store. Stop it and move its home's content away. Keep that until it is a member again, with every key`
-        : `${name} has lost its store. Keep its key shares: too few others run with all keys. Start them, or see docs/operation/when-too-few-are-left.md`;
+        : `${name} has lost its store. Keep its key shares: too few others run with all keys. Start them, or see docs/recovery.md`;
     if (machine.hasStore && !(machine.settings && machine.ca && (epoch ?? machine.admitted)))
       return `The home of ${name} is not complete. Run quorumsign config check there`;
     const other = seen.find((each) => epoch && each.epoch?.number === epoch.number && !isSameEpoch(each.epoch, epoch));

@@ -57,7 +57,7 @@ export function planOpenings({ wanted, steps, later }: Draft, members: readonly 
 }
 
 /**
- * A first store takes part when it has met every member (ADR 14). If one is lost before that, it never does.
+ * A first store takes part when it has met every member. If one is lost before that, it never does.
  *
  * @returns the way out; undefined if no member is stuck
  */
@@ -78,7 +78,7 @@ export function neverMet(
     keys.every(({ keyId, address }) => wanted.addresses.get(keyId) === address && held.includes(keyId));
   const isNew = (each: Seen): boolean => each.awaitsAll === true && each.epoch?.number === 1 && isInFiles(each);
   if (absent.length > 0 || !members.every(isNew))
-    return `${problem}, keep every home, and recover ${namesOf(members)} with ${lost.map((name) => `--lost=${name}`).join(' ')}: docs/operation/when-too-few-are-left.md`;
+    return `${problem}, keep every home, and recover ${namesOf(members)} with ${lost.map((name) => `--lost=${name}`).join(' ')}: docs/recovery.md`;
   const traces = wanted.fetched.length > 0 ? `${wanted.pin.file} and ${wanted.backups}` : wanted.pin.file;
   return `${problem}, begin again from the key files: stop ${namesOf(members)}, move the content of their homes away, move ${traces} away, and run this again`;
 }

@@ -150,10 +150,9 @@ export function planCertificate({ wanted, options, steps, later }: Draft, machin
   const { name, entry, expiry, certificate = '' } = machine;
   if (expiry === undefined) return;
   if (expiry.ownMs > options.nowMs + RENEW_MS && !options.certificates?.includes(certificate)) return;
-  if (serviceOf(entry) === 'helm')
-    later.push(`Renew the certificate of ${name} in its Secret: docs/operation/kubernetes.md`);
+  if (serviceOf(entry) === 'helm') later.push(`Renew the certificate of ${name} in its Secret: docs/kubernetes.md`);
   else if (expiry.caMs <= options.nowMs + RENEW_MS)
-    later.push("The cluster's CA expires soon. Replace it: docs/operation/renewing-certificates.md");
+    later.push("The cluster's CA expires soon. Replace it: docs/members.md#a-new-ca");
   else if (wanted.caKey === undefined)
     later.push(`To renew the certificates, bring the cluster's CA back to ${wanted.offline}/ca`);
   else if (options.isLocked && wanted.caKey.isSealed)

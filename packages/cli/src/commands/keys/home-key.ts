@@ -33,7 +33,7 @@ export async function keysInit(
       `home key  ${homeKey}`,
       `Give ${out} to cluster create or members admit: --home-key NAME=FILE. Check that it prints this key, then delete the file.`,
       'No other cosigner needs the passphrase. But without a backup key, only this passphrase opens your backups.',
-      'Keep a copy of it elsewhere, or set up a backup key: see docs/operation/backing-up.md',
+      'Keep a copy of it elsewhere, or set up a backup key: see docs/backups.md',
     ].join('\n'),
   };
 }
@@ -84,7 +84,7 @@ export async function keysRotatePassphrase(
   });
   return {
     json: { rotated: true },
-    text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/operation/backing-up.md',
+    text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/backups.md',
   };
 }
 

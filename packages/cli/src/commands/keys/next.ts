@@ -1,4 +1,4 @@
-/** `keys next`: the next consensus key of a chain (ADR 28). */
+/** `keys next`: the next consensus key of a chain. */
 
 import { join } from 'node:path';
 import { usageError } from '@quorumsign/base';

@@ -1,4 +1,4 @@
-/** `keys remove`: destroys this cosigner's share of one of the two keys of a chain (ADR 28). */
+/** `keys remove`: destroys this cosigner's share of one of the two keys of a chain. */
 
 import { usageError } from '@quorumsign/base';
 import { removeStoppedKey } from '@quorumsign/daemon';

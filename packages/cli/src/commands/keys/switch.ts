@@ -1,4 +1,4 @@
-/** `keys switch`: from which height the next key of a chain signs (ADR 28). */
+/** `keys switch`: from which height the next key of a chain signs. */
 
 import { usageError } from '@quorumsign/base';
 import { z } from 'zod';

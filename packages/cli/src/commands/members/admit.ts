@@ -40,7 +40,7 @@ export async function membersAdmit(
     const applied = `kubectl apply --server-side --force-conflicts -n NAMESPACE -f ${join(out, `${name}.yaml`)}`;
     return isNewName(newcomer, change)
       ? `${applied}, then helm upgrade with your values and ${join(out, `${name}-values.yaml`)}`
-      : `${applied}, with an empty volume for ${name} (docs/operation/kubernetes.md)`;
+      : `${applied}, with an empty volume for ${name} (docs/kubernetes.md)`;
   });
   return {
     json: { id, homes: newcomers.map(({ name }) => join(out, helm === undefined ? name : `${name}.yaml`)) },

@@ -74,7 +74,7 @@ function refusalLines({ name, role, refusal }: PartyJson, parties: readonly Part
   const another = `withdraw, and make another one ${role === 'stays' ? `with --remove ${name}` : `without ${name}`}`;
   // Nobody can withdraw after a closing. The closing of a further member takes the place of a bad one.
   const further =
-    'start each old member that has not closed. If those are lost, you need quorumsign recover: see docs/operation/changing-the-members.md';
+    'start each old member that has not closed. If those are lost, you need quorumsign recover: see docs/members.md';
   const remedy = parties.some(({ hasClosed }) => hasClosed) ? further : another;
   return [
     `!! a message of ${name} was refused: ${words}`,

@@ -1,4 +1,4 @@
-/** `cluster init`, `cluster plan`, `cluster apply`, and `may-stop` with the cluster's file. */
+/** `cluster init`, `cluster plan` and `cluster apply`; and `may-stop` and `backup list` with the cluster's file. */
 
 import { resolve } from 'node:path';
 import { EXIT_FAILED, EXIT_OK, EXIT_SAFETY, type ExitCode, usageError } from '@quorumsign/base';
@@ -6,6 +6,7 @@ import type { CommandAnswer } from '../../answer.js';
 import { applyFile, type PlanRequest, planFile } from '../../cluster-file/apply/apply.js';
 import { clusterContext } from '../../cluster-file/context.js';
 import { initFile } from '../../cluster-file/file/init.js';
+import { loadFile } from '../../cluster-file/file/load.js';
 import { readStatuses } from '../../cluster-file/operations/statuses.js';
 import { isComplete, planJson, planText } from '../../cluster-file/plan/text.js';
 import type { Plan } from '../../cluster-file/plan/types.js';
@@ -13,6 +14,7 @@ import type { OnFile } from '../../command-table/row.js';
 import type { Input } from '../../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../../context.js';
 import { VERSION } from '../../version.js';
+import { backupList } from '../backup.js';
 import { confirmYes } from '../confirm.js';
 import { type MayStopFlags, stopAnswer } from '../may-stop.js';
 
@@ -66,6 +68,14 @@ export async function mayStopInCluster(
 ): Promise<CommandAnswer> {
   if (name === undefined) throw usageError('with --file, name the cosigner: quorumsign may-stop NAME -f FILE');
   return stopAnswer(name, await readStatuses(clusterContext(context), { file, only }, name), json);
+}
+
+export async function backupsOfCluster(
+  { dir, file }: OnFile & { readonly dir: string | undefined },
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  return await backupList({ dir: dir ?? (await loadFile(file)).backups }, options, context);
 }
 
 function exitCodeOf(found: Plan): ExitCode {

@@ -1,6 +1,6 @@
 /**
  * The rules that decide when a change of epoch goes on, and when it is over.
- * `docs/internals/epochs.md` has the argument. In it, t and n are of the old epoch, and t′ and n′
+ * `core/src/epochs/README.md` has the argument. In it, t and n are of the old epoch, and t′ and n′
  * of the next.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The ceremony that passes the keys from one epoch to the next (`docs/internals/epochs.md`).
+ * The ceremony that passes the keys from one epoch to the next (`core/src/epochs/README.md`).
  * Dealers deal new shares while the old epoch signs. When enough new members hold theirs, the old
  * members agree to end the old epoch, and close it. With t closings, a new member begins the next
  * epoch.

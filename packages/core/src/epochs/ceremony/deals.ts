@@ -23,7 +23,7 @@ export interface DealtShareSet extends KeyShareSet {
   readonly chains: readonly (SharedChain & { readonly sealedSeeds?: readonly Uint8Array[] })[];
 }
 
-/** Where a dealer finds the sealed seeds that it passes on (ADR 40). */
+/** Where a dealer finds the sealed seeds that it passes on. */
 export interface SealedSeeds {
   readonly sealedSeedOf?: ((groupKey: Uint8Array) => Uint8Array | undefined) | undefined;
 }

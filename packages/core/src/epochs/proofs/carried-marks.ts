@@ -1,5 +1,5 @@
 /**
- * The rule by which marks pass from one epoch to the next (`docs/internals/epochs.md`).
+ * The rule by which marks pass from one epoch to the next (`core/src/epochs/README.md`).
  *
  * Every old signature had t shares, and after its closing a member releases none. So among any t
  * closings there is an honest member that has signed it, and its mark is at or above that

@@ -1,5 +1,5 @@
 /**
- * How the chain records pass to the next epoch (ADR 35). If a hold keeps the old members from signing,
+ * How the chain records pass to the next epoch. If a hold keeps the old members from signing,
  * any t closings include it. A new member takes it from there. So does a member that stays, if fewer
  * members can sign from now on.
  */

@@ -1,5 +1,5 @@
 /**
- * How the resets of a chain pass to the next epoch (ADR 25). The marks of each reset number pass by the rule
+ * How the resets of a chain pass to the next epoch. The marks of each reset number pass by the rule
  * of `carried-marks.ts`. So a member that is reset late still begins above all that was signed in
  * its new reset number.
  *

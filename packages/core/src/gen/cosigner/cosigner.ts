@@ -101,7 +101,7 @@ export interface Frame {
   /** The rounds for which the sender's nodes have asked for a signature, each reported once. */
   askedHeights: AskedHeight[];
   /**
-   * Of the frame and of everything in it (docs/reference/formats.md); missing: 1. Its number is
+   * Of the frame and of everything in it (docs/interfaces.md#formats); missing: 1. Its number is
    * above 15, because a ceremony is recognised by the first byte of its frame.
    */
   version?:
@@ -131,7 +131,7 @@ export interface Frame {
   pulse?:
     | Pulse
     | undefined;
-  /** Sent when the record of a chain changes, and while the chain is held (ADR 27, ADR 35). */
+  /** Sent when the record of a chain changes, and while the chain is held. */
   pauses?: PauseNotes | undefined;
 }
 
@@ -146,7 +146,7 @@ export interface ChainPriorities {
   low: number[];
 }
 
-/** What the sender has measured of itself (ADR 36). */
+/** What the sender has measured of itself. */
 export interface Pulse {
   /** The sender's monotonic clock, modulo 2^32. */
   sentMs: number;
@@ -284,7 +284,7 @@ export interface NamedPosition {
   position: StorePosition | undefined;
 }
 
-/** A chain that begins again under the same id gets the next reset number (ADR 25). */
+/** A chain that begins again under the same id gets the next reset number. */
 export interface CurrentLives {
   /** A chain that is missing has the reset number 0. */
   chains: CurrentLife[];
@@ -529,7 +529,7 @@ export interface ClosedChain {
 
 /**
  * How far the sender's own store has got on its disk. The sender reports it after the sync
- * (docs/internals/protocol.md, 'The rollback fence').
+ * (core/src/signing/README.md, 'The rollback fence').
  */
 export interface StorePosition {
   /** 16 bytes. Names the store without revealing its store id. */
@@ -647,7 +647,7 @@ export namespace RaftMessage_Type {
 
 /**
  * The sender's marks, in memory and on disk, reported to the leader of `term`
- * (docs/internals/protocol.md, 'No HRS dies').
+ * (core/src/signing/README.md, 'No HRS dies').
  */
 export interface MarkReport {
   term: bigint;
@@ -695,7 +695,7 @@ export interface ShareRequest {
   anyChain?:
     | boolean
     | undefined;
-  /** Identifier of the signer whose node waits. It gets a copy of the shares (ADR 30). */
+  /** Identifier of the signer whose node waits. It gets a copy of the shares. */
   copyTo?: number | undefined;
 }
 
@@ -872,7 +872,7 @@ export interface EpochRecord {
   /** When it began here, by this machine's clock, ms since 1970; 0: not known, as for the first. */
   begunMs: bigint;
   /**
-   * Of all records of this store (docs/reference/formats.md); missing: 1. It stands here because
+   * Of all records of this store (docs/interfaces.md#formats); missing: 1. It stands here because
    * every snapshot begins with this record, and a record that repeats the epoch changes nothing else.
    */
   recordsVersion?:

@@ -20,7 +20,7 @@ export interface KeyQuestion {
   look:
     | KeyLook
     | undefined;
-  /** See docs/reference/formats.md; missing: 1. */
+  /** See docs/interfaces.md#formats; missing: 1. */
   version?: number | undefined;
 }
 

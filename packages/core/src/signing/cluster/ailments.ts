@@ -1,5 +1,5 @@
 /**
- * The part of the view that says which members are sick (ADR 36).
+ * The part of the view that says which members are sick.
  *
  * A member is sick if its delay is too long for the chains, and t others are known to be much quicker.
  * So a cluster that is slow everywhere has no sick member, and neither has a view that lacks members.

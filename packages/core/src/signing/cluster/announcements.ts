@@ -1,5 +1,5 @@
 /**
- * When this cosigner tells its peers which chains it serves and holds (ADR 36): at a connection, at a
+ * When this cosigner tells its peers which chains it serves and holds: at a connection, at a
  * change, and as a reminder. A peer that has missed a frame is told everything again.
  *
  * Features and resets cannot change while a core runs, and need no rule. The features are in every

@@ -1,6 +1,6 @@
 /**
- * Brings the measured progress into the view, about ten times a second (ADR 36). It also notices a
- * leader under which requests wait while nothing at all is signed (ADR 16).
+ * Brings the measured progress into the view, about ten times a second. It also notices a
+ * leader under which requests wait while nothing at all is signed.
  */
 
 import { Periodic } from '../periodic.js';

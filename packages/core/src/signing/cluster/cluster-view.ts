@@ -1,5 +1,5 @@
 /**
- * Who can sign what, and how fast, as far as this cosigner knows (ADR 36). There is one record for each
+ * Who can sign what, and how fast, as far as this cosigner knows. There is one record for each
  * member. Requests, signer sets, the leader policy and the status all read it here.
  *
  * A member announces only facts about itself. They decide whether it is asked and who leads. They

@@ -1,5 +1,5 @@
 /**
- * Decides who should lead (ADR 36). Raft replaces a leader that is gone. A living leader is moved
+ * Decides who should lead. Raft replaces a leader that is gone. A living leader is moved
  * only here, by one ranking and under one cooldown, or on an operator's word.
  *
  * A leader hands over by itself, which costs no vote. A Byzantine leader may not. A follower then
@@ -24,7 +24,7 @@ const SICK_PATIENCE_MS = 200;
 const STAGGER_MS = 300;
 /** A leader has lost its nodes when this many requests in a row came through other members. */
 const FORWARDED_MIN = 8;
-/** So many answers that prove nothing end the trust in a leader (ADR 16). */
+/** So many answers that prove nothing end the trust in a leader. */
 const USELESS_ANSWERS_MAX = 3;
 
 /**
@@ -188,7 +188,7 @@ export class LeaderPolicy {
     return turn < 0 ? undefined : { to: [options.name], afterMs: patienceMs + turn * STAGGER_MS };
   }
 
-  /** A vote needs two hops less if the leader serves its node (ADR 22). That can wait for a quiet moment. */
+  /** A vote needs two hops less if the leader serves its node. That can wait for a quiet moment. */
   #followNodes(): void {
     const { options, view, log, nowMs, isBusy, owesShare } = this.#deps;
     const { leadsMsMin = COOLDOWN_MS } = options;

@@ -1,6 +1,6 @@
 /**
- * Measures this cosigner's disk, CPU and links, and exchanges the results with its peers as pulses
- * (ADR 36). A pulse waits for no disk. It only informs: no write counts as done because time has passed.
+ * Measures this cosigner's disk, CPU and links, and exchanges the results with its peers as pulses.
+ * A pulse waits for no disk. It only informs: no write counts as done because time has passed.
  */
 
 import type { Pulse } from '../../gen/cosigner/cosigner.js';

@@ -1,6 +1,6 @@
 /**
  * The coordinator's pool of published commitments. It has one queue for each signer set and member,
- * which serves all chains (ADR 31). The queues are filled in advance, so that a signature takes one
+ * which serves all chains. The queues are filled in advance, so that a signature takes one
  * round trip. A session takes one commitment from every queue at once. Nothing is ever put back.
  */
 

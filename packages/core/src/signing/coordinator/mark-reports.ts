@@ -5,7 +5,7 @@
  * A report counts only in its own term. A member that reported in term T has T on disk, and accepts
  * no more intents of older leaders. So only this leader's own proposals can still move its mark. A
  * member without a report counts as unwilling. Marks never fall, so the higher of two reports in
- * one term is the newer one (`docs/internals/protocol.md`, 'No HRS dies').
+ * one term is the newer one (`core/src/signing/README.md`, 'No HRS dies').
  */
 
 import type { Problem } from '@quorumsign/base';

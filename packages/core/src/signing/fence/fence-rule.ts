@@ -1,5 +1,5 @@
 /**
- * The rollback fence (`docs/internals/protocol.md`) as pure rules. They judge what a peer reports
+ * The rollback fence (`core/src/signing/README.md`) as pure rules. They judge what a peer reports
  * about its own store, and what a peer remembers of this cosigner's store.
  *
  * The number of synced batches in a store never falls. If a cosigner comes back with fewer batches
@@ -74,7 +74,7 @@ export interface RollbackReport {
 }
 
 /**
- * Decides whether a new store may take part (ADR 14). This cosigner must have heard from all others
+ * Decides whether a new store may take part. This cosigner must have heard from all others
  * that it waits for. Each of them must have a new store too, or remember exactly this one.
  *
  * A peer may remember another store, or may have taken part before this store was made. Either

@@ -1,5 +1,5 @@
 /**
- * Positions of a third store that peers have passed on (ADR 9). The one peer that knows of a vote may
+ * Positions of a third store that peers have passed on. The one peer that knows of a vote may
  * be away when the other signer comes back on an older disk. Then anybody whom it has told can show
  * that cosigner its own words.
  *

@@ -1,6 +1,6 @@
 /**
  * The position of this cosigner's own store, as it is reported to peers. A position carries a proof
- * that only this store can make. So a peer cannot invent a position that it remembers (ADR 9).
+ * that only this store can make. So a peer cannot invent a position that it remembers.
  */
 
 import { equalBytes } from '@quorumsign/sign-state';

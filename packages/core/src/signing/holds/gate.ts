@@ -1,5 +1,5 @@
 /**
- * The gate: the one function that holds a claim against the evidence (ADR 35). Only its grant
+ * The gate: the one function that holds a claim against the evidence (docs/safety.md#floors-and-holds). Only its grant
  * releases a chain or sets a floor, for a command, a file and a peer alike.
  *
  * A floor that is too low can double sign, so a signature refutes it and no flag helps. A floor that

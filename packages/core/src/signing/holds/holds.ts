@@ -1,5 +1,5 @@
 /**
- * Holds (ADR 35): connects the chain records with the three sources of claims, which are
+ * Holds: connects the chain records with the three sources of claims, which are
  * the configuration (`loads.ts`), the operator (`commands.ts`) and the peers (`following.ts`).
  */
 

@@ -1,5 +1,5 @@
 /**
- * Which of a chain's keys signs (ADR 28). A chain has two around a rotation.
+ * Which of a chain's keys signs. A chain has two around a rotation.
  *
  * Both have the chain's one mark, and the rule never looks at the key. So no choice made here can
  * sign twice, and cosigners need not agree on the height of the switch.

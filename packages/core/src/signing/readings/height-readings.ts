@@ -1,6 +1,6 @@
 /**
- * The heights that live RPC endpoints show. They are somebody's word, so they never decide alone
- * (ADR 15). A reading is always a little old, and the chain may have gone on since.
+ * The heights that live RPC endpoints show. They are somebody's word, so they never decide alone.
+ * A reading is always a little old, and the chain may have gone on since.
  */
 
 import type { Coverage } from './look-back.js';

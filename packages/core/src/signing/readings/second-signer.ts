@@ -1,5 +1,5 @@
 /**
- * The standing rule (ADR 27): a chain is held when it shows a precommit that neither the cluster nor an
+ * The standing rule (docs/safety.md#another-signer): a chain is held when it shows a precommit that neither the cluster nor an
  * operator's claim accounts for. It is the same at a start, after a resume and while the cluster signs.
  *
  * A member *disowns* a precommit that it cannot account for, and tells the others. A signature of this

@@ -33,7 +33,7 @@ const COMPACT_AFTER_ENTRIES = 4096;
 /**
  * Maximum size of the log, in bytes. An honest leader keeps a tenth of that. A lying leader can
  * send entries without end. The whole log goes into each snapshot of the store, which has a limit
- * too. Above this limit, the log begins anew (ADR 11).
+ * too. Above this limit, the log begins anew.
  */
 const LOG_BYTES_MAX = 64 * 1024 * 1024;
 /** Added for each entry, because even an empty one takes some hundred bytes of the heap. */

@@ -1,6 +1,6 @@
 /**
- * How much longer an overloaded cosigner waits before it doubts the leader, or itself as leader
- * (ADR 34). Silence then says little about the peers, and an election would void the work under way.
+ * How much longer an overloaded cosigner waits before it doubts the leader, or itself as leader.
+ * Silence then says little about the peers, and an election would void the work under way.
  *
  * It is a leaky bucket of the time by which ticks came late.
  */

@@ -4,7 +4,7 @@
  *
  * The cosigner does this after a second without a leader. It does so once for each loss of its
  * leader, and at most once in 5 s. After two such disconnects without a signature between, each
- * request waits for its own deadline (`docs/internals/protocol.md`, 'Without a leader').
+ * request waits for its own deadline (`core/src/signing/README.md`, 'Without a leader').
  *
  * A cosigner that reaches all members keeps its nodes. They would find no leader elsewhere either,
  * and on a machine that is too busy to elect one, their handshakes would be yet more work.

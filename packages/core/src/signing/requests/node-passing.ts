@@ -1,5 +1,5 @@
 /**
- * Decides when a cosigner disconnects a node, so that a better one takes it (ADR 12). Either this
+ * Decides when a cosigner disconnects a node, so that a better one takes it. Either this
  * cosigner is sick, or its votes do not reach the blocks. Only the blocks can show a bad link to a node,
  * because a node answers no question.
  *

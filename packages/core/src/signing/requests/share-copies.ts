@@ -1,5 +1,5 @@
 /**
- * Lets the follower whose node waits put the signature together itself (ADR 30). The leader names
+ * Lets the follower whose node waits put the signature together itself. The leader names
  * it in its share requests, and each signer sends it a copy of what it has released to the leader.
  *
  * This adds no way for a share to leave: a copy is made only of shares that have passed both checks

@@ -1,5 +1,5 @@
 /**
- * Paces a leader that is asked for many votes at once, and chooses which go first (ADR 34). A few begin
+ * Paces a leader that is asked for many votes at once, and chooses which go first (docs/design.md#who-leads). A few begin
  * in each turn, and the next turn comes when the process has done what had arrived before. So votes that
  * are under way go first, and heartbeats never wait behind the work of hundreds.
  *

@@ -1,5 +1,5 @@
 /**
- * The resets of a chain (ADR 25). A chain that begins again under the same id gets the next reset number.
+ * The resets of a chain (docs/safety.md#resets-and-recoveries). A chain that begins again under the same id gets the next reset number.
  * It is 0 until the first `state reset`.
  *
  * A store has a mark for each reset number, and signs under one of them. A reset only chooses that one. So

@@ -3,7 +3,7 @@
  * all marks. Later reports have only the changes.
  *
  * A report travels with every vote reply and append reply of the current term
- * (`docs/internals/protocol.md`, 'No HRS dies').
+ * (`core/src/signing/README.md`, 'No HRS dies').
  */
 
 import type { MarkReport } from '../../gen/cosigner/cosigner.js';

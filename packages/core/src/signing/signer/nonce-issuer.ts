@@ -65,7 +65,7 @@ export class NonceIssuer {
   }
 
   /**
-   * Makes nonce pairs for one coordinator and one connection. They serve any chain (ADR 31). Makes
+   * Makes nonce pairs for one coordinator and one connection. They serve any chain. Makes
    * none if there is no chain or the signer set is invalid.
    */
   issue(coordinator: Connection, { signerSet, count }: NonceRequest): IssuedPair[] {

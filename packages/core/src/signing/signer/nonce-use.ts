@@ -6,7 +6,7 @@
  * valid only for the signer set, the coordinator and the connection for which it was published. The
  * session's list must repeat its commitment exactly. The list must not contain another member's
  * commitment that this coordinator has used before. This stops the clone of a member, because the
- * other members remember the used commitments (`docs/internals/protocol.md`, 'Nonces').
+ * other members remember the used commitments (`core/src/signing/README.md`, 'Nonces').
  */
 
 import type { BoundSession, Frost, NonceCommitment, NoncePair, NoncePool, SigningSession } from '@quorumsign/frost';

@@ -1,6 +1,6 @@
 /**
  * What the store says of a chain beside its mark and its resets: whether it may be signed, above which
- * floor, and with which keys (ADR 35). The record outlives the chain's entry in quorumsign.yaml.
+ * floor, and with which keys. The record outlives the chain's entry in quorumsign.yaml.
  */
 
 import { FORMATS } from '@quorumsign/base';

@@ -6,13 +6,13 @@
 import { isProblem } from '@quorumsign/base';
 import { decodeFrame } from './peer-decoding.js';
 
-/** Nonces are published for any chain (ADR 31). */
+/** Nonces are published for any chain. */
 const ANY_CHAIN_NONCES = 1;
-/** The signer whose node waits gets a copy of each share (ADR 30). */
+/** The signer whose node waits gets a copy of each share. */
 const SHARE_COPIES = 2;
-/** It follows `pause` (ADR 35). */
+/** It follows `pause`. */
 const NUMBERED_HOLDS = 4;
-/** It measures itself, and sends pulses (ADR 36). Release 0.4.0 is the first with this bit. */
+/** It measures itself, and sends pulses. Release 0.4.0 is the first with this bit. */
 const PULSES = 8;
 export const ALL_FEATURES: number = ANY_CHAIN_NONCES | SHARE_COPIES | NUMBERED_HOLDS | PULSES;
 

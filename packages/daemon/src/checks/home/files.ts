@@ -29,6 +29,7 @@ import { type HomeFacts, knownEpoch } from './facts.js';
 
 export const FILE_CHECKS: readonly HomeCheck[] = [
   {
+    /** `quorumsign.yaml` has a mistake. A running cosigner keeps its settings. */
     code: 'config',
     severity: 'critical',
     also: ['watch'],
@@ -38,24 +39,27 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
     run: async ({ badEntries }) => (await badEntries()).map(({ chainId, error }) => failure(error, chainId)),
   },
   {
+    /** The key was exported, so this home no longer starts. */
     code: 'retired',
     severity: 'critical',
     also: [],
     what: 'home',
-    next: 'See docs/operation/back-to-one-signer.md',
+    next: 'Start the signer that has the key now, and never both',
     run: ({ home }) => attempt(assertNotRetired(home)),
   },
   {
+    /** The files that name the members cannot be used, or this cosigner was removed. */
     code: 'epoch',
     severity: 'critical',
     also: ['config check'],
     what: 'keys',
-    next: 'See docs/operation/when-it-refuses-to-start.md',
+    next: 'Look up the code of the error in docs/problems.md#errors',
     run: async ({ home, epoch }) =>
       // Only a newcomer reads its admission at a start.
       attempt((await epoch()) === undefined ? readAdmission(home) : readSwitchRecords(home)),
   },
   {
+    /** The home has key files of an earlier epoch, or of a removed key: docs/keys.md#a-key-was-left-behind */
     code: 'old-keys',
     severity: 'warning',
     also: ['config check'],
@@ -64,22 +68,25 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
     run: oldKeys,
   },
   {
+    /** A key share is missing, damaged or open to other users. */
     code: 'key-shares',
     severity: 'critical',
     also: ['config check'],
     what: 'keys',
-    next: 'See docs/operation/when-it-refuses-to-start.md',
+    next: 'Look up the code of the error in docs/problems.md#errors',
     run: keyShares,
   },
   {
+    /** The key that encrypts the key shares is missing or unusable. */
     code: 'home-key',
     severity: 'critical',
     also: ['config check'],
     what: 'keys',
-    next: 'See docs/operation/secret-stores.md',
+    next: 'Do what the finding says, and see docs/backups.md#the-passphrase-of-a-home',
     run: async (facts) => warnings([await checkListedHomeKey(facts, await knownEpoch(facts))]),
   },
   {
+    /** A backup key cannot be used. */
     code: 'backup-keys',
     severity: 'critical',
     also: ['config check'],
@@ -88,15 +95,17 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
     run: (facts) => attempt(countSharesWithoutBackup(facts)),
   },
   {
+    /** A certificate expires within 30 days, or a start would refuse it. */
     code: 'certificate',
     severity: 'critical',
     also: ['config check', 'watch'],
     kind: 'certificate',
     what: 'certificates',
-    next: 'See docs/operation/renewing-certificates.md',
+    next: 'Renew it: docs/members.md#certificates',
     run: certificates,
   },
   {
+    /** A file that `rpc` names cannot be read. */
     code: 'rpc-files',
     severity: 'critical',
     also: ['config check'],
@@ -106,22 +115,25 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
       (await Promise.all(config.chains.map((chain) => attempt(readEndpoints(home, chain), chain.chainId)))).flat(),
   },
   {
+    /** The key by which nodes know this cosigner cannot be read. */
     code: 'node-identity',
     severity: 'critical',
     also: ['config check'],
     what: 'node identity',
-    next: 'See docs/operation/when-it-refuses-to-start.md',
+    next: 'Look up the code of the error in docs/problems.md#errors',
     run: ({ home }) => attempt(readNodeIdentity(homePaths(home).nodeIdentity)),
   },
   {
+    /** The store is missing, damaged or another cosigner's. */
     code: 'store',
     severity: 'critical',
     also: ['config check'],
     what: 'store',
-    next: 'See docs/operation/when-it-refuses-to-start.md',
+    next: 'Never put a copy back. Look up the code of the error in docs/problems.md#errors',
     run: ({ home, config: { cluster, cosigner } }) => attempt(checkStore(homePaths(home).store, { cluster, cosigner })),
   },
   {
+    /** Other users can write to the home. */
     code: 'permissions',
     severity: 'warning',
     also: ['config check'],
@@ -130,25 +142,28 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
     run: async ({ home }) => warnings(await writableWarnings(home)),
   },
   {
+    /** A password or certificate file for Redis cannot be used. */
     code: 'redis-files',
     severity: 'warning',
     also: ['config check'],
     what: 'Redis',
-    next: 'See docs/operation/redis.md',
+    next: 'Correct the file, or audit.redis',
     run: redisFiles,
   },
   {
+    /** A file of `notify` is missing, or holds no URL or token. */
     code: 'notify-files',
     severity: 'warning',
     also: ['config check'],
     what: 'notify',
-    next: 'See docs/operation/alerts.md',
+    next: 'Correct the file: docs/monitoring.md#alerts-to-your-phone',
     run: async ({ home, config }) =>
       (await readReceivers(home, config.notify)).flatMap((each) =>
         'problem' in each ? { cause: `notify.${each.service}: ${each.problem}` } : [],
       ),
   },
   {
+    /** One cloned or compromised cosigner could cause a double sign, as in every 2-of-3 cluster. */
     code: 'safety-margin',
     severity: 'warning',
     also: ['config check'],

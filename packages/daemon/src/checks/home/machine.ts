@@ -26,17 +26,19 @@ const FREE_MB_MIN = 200;
 
 export const MACHINE_CHECKS: readonly HomeCheck[] = [
   {
+    /** The store cannot be locked on this system. */
     code: 'platform',
     severity: 'critical',
     also: ['config check'],
     what: 'platform',
-    next: 'See docs/operation/installing.md',
+    next: 'Use a supported one: docs/install.md#platforms',
     run: async () => {
       const problem = await platformProblem();
       return problem === undefined ? [] : [failure(problem)];
     },
   },
   {
+    /** The home's path is too long for the admin socket. */
     code: 'socket-path',
     severity: 'critical',
     also: ['config check'],
@@ -49,6 +51,7 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
     },
   },
   {
+    /** Half of the syncs take over 10 ms. */
     code: 'disk-sync',
     severity: 'warning',
     also: [],
@@ -57,6 +60,7 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
     run: diskSync,
   },
   {
+    /** Less than 200 MB are free, and a cosigner stops when its disk is full. */
     code: 'disk-space',
     severity: 'warning',
     also: ['watch'],
@@ -66,6 +70,7 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
     run: diskSpace,
   },
   {
+    /** The home is in memory, or on a network file system. */
     code: 'file-system',
     severity: 'warning',
     also: ['config check', 'watch'],
@@ -76,6 +81,7 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
     run: async ({ home }) => warnings([await fileSystemFault(home)]),
   },
   {
+    /** The limit of open files is too low for so many nodes. */
     code: 'open-files',
     severity: 'warning',
     also: ['config check'],
@@ -84,27 +90,30 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
     run: async ({ config }) => warnings(await openFilesWarnings(config)),
   },
   {
+    /** The history goes back less than a day. */
     code: 'history',
     severity: 'warning',
     also: [],
     what: 'history',
-    next: 'See docs/operation/why-a-vote-was-missed.md',
+    next: 'Raise audit.megabytesPerChain',
     run: async ({ home, now }) => warnings(await historyWarnings(homePaths(home).history, now)),
   },
   {
+    /** No backup of this epoch is known, or only a passphrase opens it. */
     code: 'last-backup',
     severity: 'warning',
     also: [],
     what: 'backup',
-    next: 'See docs/operation/backing-up.md',
+    next: 'Make one: docs/backups.md',
     run: lastBackup,
   },
   {
+    /** The cosigner cannot write its own backups as they are set up. */
     code: 'backup-directory',
     severity: 'warning',
     also: ['config check'],
     what: 'backup',
-    next: 'See docs/operation/backing-up.md',
+    next: 'Correct backup.directory and keys.backup',
     run: async ({ home, config }) => warnings(await backupDirectoryWarnings(home, config)),
   },
 ];

@@ -14,6 +14,7 @@ const ROUND_TRIP_MS_FINE = 100;
 
 export const NETWORK_CHECKS: readonly HomeCheck[] = [
   {
+    /** Another cosigner is over 100 ms away. */
     code: 'round-trip',
     severity: 'warning',
     also: [],
@@ -27,6 +28,10 @@ export const NETWORK_CHECKS: readonly HomeCheck[] = [
         })),
   },
   {
+    /**
+     * This cosigner is stopped, and a peer or node accepts no connection from its machine. Start that one, or open the
+     * firewall.
+     */
     code: 'connections',
     severity: 'warning',
     also: [],
@@ -35,11 +40,12 @@ export const NETWORK_CHECKS: readonly HomeCheck[] = [
     run: connections,
   },
   {
+    /** An RPC endpoint gives this machine no new blocks. */
     code: 'rpc-answers',
     severity: 'warning',
     also: [],
     what: 'rpc',
-    next: 'See rpc in quorumsign.yaml',
+    next: 'Fix it, or replace it under rpc',
     run: endpoints,
   },
 ];

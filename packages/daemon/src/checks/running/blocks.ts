@@ -13,6 +13,7 @@ const EXPLAIN = 'Run quorumsign explain HEIGHT for a missed height';
 
 export const BLOCK_CHECKS: readonly RunningCheck[] = [
   {
+    /** The key is not in the validator set. The validator is jailed or has too little stake, or this is another key. */
     code: 'outside-set',
     severity: 'warning',
     state: 'NOT IN SET',
@@ -25,6 +26,7 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** Many other validators missed the same blocks. */
     code: 'missed-with-others',
     severity: 'warning',
     kind: 'blocks',
@@ -43,6 +45,7 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** The last blocks lack the vote, and the cluster knows no cause. */
     code: 'missing-blocks',
     severity: 'critical',
     state: 'NOT IN BLOCKS',
@@ -59,6 +62,7 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** Ten or more of the last 100 blocks lack the vote, outside a move, a pause or an outage. */
     code: 'miss-rate',
     severity: 'warning',
     state: 'SEE BLOCKS',
@@ -71,6 +75,7 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** An RPC endpoint fails or lags. */
     code: 'rpc',
     severity: 'warning',
     kind: RPC_WARNING,

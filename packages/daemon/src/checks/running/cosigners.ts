@@ -16,16 +16,21 @@ const CURES: Readonly<Record<string, string>> = {
 };
 
 export const CANNOT_SIGN: RunningCheck = {
+  /**
+   * No cosigner is ready, usually because fewer than t reach each other. A new cluster waits until all have started
+   * once.
+   */
   code: 'cannot-sign',
   severity: 'critical',
   state: 'CANNOT SIGN',
   hides: ['no-votes', ...LOST_VOTES, ...LOST_NODES, 'cosigner-away'],
-  next: 'Read the log of each cosigner',
+  next: 'Start the missing cosigners, or fix the network between them: docs/failures.md',
   run: cannotSign,
 };
 
 export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
+    /** A cosigner's `disk`, `cpu` or `link` is too slow, or it is `silent`: docs/failures.md#a-sick-cosigner */
     code: 'cosigner-sick',
     severity: 'warning',
     hides: ['not-ready'],
@@ -33,6 +38,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
     run: sickMembers,
   },
   {
+    /** This cosigner cannot sign, but others can. It may be cut off, or be new and wait for approval. */
     code: 'not-ready',
     severity: 'warning',
     stops: true,
@@ -46,10 +52,11 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
     },
   },
   {
+    /** A cosigner came back on an older, copied or emptied disk. */
     code: 'cosigner-refused',
     severity: 'critical',
     kind: 'peer',
-    next: 'Replace it',
+    next: 'Make sure that no copy of it runs, and give it a new home: docs/members.md#a-disk-is-gone',
     run: ({ own }) =>
       own.peers
         .filter(({ fenced }) => fenced)
@@ -60,6 +67,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
         })),
   },
   {
+    /** A chain's setting, key share or port is unusable at one cosigner. */
     code: 'bad-entry',
     severity: 'critical',
     kind: 'chain',
@@ -76,6 +84,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
       })),
   },
   {
+    /** One cosigner lacks a chain that another has. */
     code: 'entries-differ',
     severity: 'warning',
     state: 'NO ENTRY',
@@ -83,6 +92,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
     run: entriesDiffer,
   },
   {
+    /** The cosigners give a chain different priorities. */
     code: 'priority',
     severity: 'warning',
     next: "Only the leader's counts. Give all cosigners the same, and run quorumsign config reload",
@@ -93,11 +103,12 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** The cosigners have different reset numbers for a chain. */
     code: 'reset',
     severity: 'warning',
     kind: 'reset',
     state: 'RESET DIFFERS',
-    next: 'See docs/operation/a-chain-begins-again.md',
+    next: 'Repeat the reset, or take it back: docs/chains.md#a-chain-begins-again',
     run: eachChain(({ chainId, core }) =>
       core?.resetProblem
         ? { cause: `the cosigners disagree on a reset of ${chainId}`, next: core.resetProblem }
@@ -105,6 +116,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
     ),
   },
   {
+    /** The leader cannot sign a chain, so that chain gets no votes. */
     code: 'leader',
     severity: 'warning',
     kind: 'leader',
@@ -112,6 +124,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
     run: eachChain(({ core }) => (core?.leaderProblem ? { cause: core.leaderProblem } : undefined)),
   },
   {
+    /** Another cosigner is down, cut off or not ready, or has a bad certificate or a release before 0.4.0. */
     code: 'cosigner-away',
     severity: 'warning',
     next: 'See whether it runs, and read its log. Stop no other cosigner meanwhile',
@@ -135,7 +148,7 @@ function cannotSign({ own, canSign, memory }: RunningFacts): Found[] {
   const hiding = memory.note('cannot sign') < OUTAGE_MS_MIN ? { hides: ['cosigner-away'] } : {};
   const away = peers.filter(({ connected, fenced }) => !connected || fenced);
   const here = 1 + peers.length - away.length;
-  const recover = `If fewer than ${threshold} cosigners still have their stores, you need quorumsign recover: see docs/operation/when-too-few-are-left.md`;
+  const recover = `If fewer than ${threshold} cosigners still have their stores, you need quorumsign recover: see docs/recovery.md`;
   if (epoch === 0) return [{ ...hiding, cause: `CANNOT SIGN: ${unready}` }];
   const stopped = away.flatMap(({ name, fenced }) => (fenced ? [] : name));
   const first =

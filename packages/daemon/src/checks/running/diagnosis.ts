@@ -34,7 +34,7 @@ export function diagnoseNow(chain: ChainFacts, { canSign }: RunningFacts): Diagn
 export function diagnose(chain: ChainFacts, code: string): Diagnosis {
   const kind = SILENCE_CAUSES.find((each) => each === code);
   // A later release may have more kinds.
-  if (kind === undefined) return { code, words: code, next: 'See docs/operation/runbook.md' };
+  if (kind === undefined) return { code, words: code, next: 'See docs/problems.md' };
   const closer = {
     'no-quorum': () => withExplain(chain, CAUSES['no-quorum']),
     refused: () => whyRefused(chain),

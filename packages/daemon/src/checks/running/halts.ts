@@ -18,6 +18,7 @@ const STANDSTILL = ['near-jail', 'no-votes', ...LOST_VOTES, 'rpc'];
 
 export const HALT_CHECKS: readonly RunningCheck[] = [
   {
+    /** The last vote was at the height of a planned upgrade. */
     code: 'upgrade-halt',
     severity: 'warning',
     state: 'UPGRADE',
@@ -27,6 +28,7 @@ export const HALT_CHECKS: readonly RunningCheck[] = [
     run: eachChain(upgradeHalt),
   },
   {
+    /** No endpoint has had a new block for a long time. If the chain goes on, your node is stuck. */
     code: 'chain-halted',
     severity: 'warning',
     state: 'HALTED',
@@ -36,6 +38,7 @@ export const HALT_CHECKS: readonly RunningCheck[] = [
     run: eachChain(chainHalted),
   },
   {
+    /** The chain has scheduled an upgrade. */
     code: 'upgrade-planned',
     severity: 'note',
     next: "Have the node's new program ready by then",

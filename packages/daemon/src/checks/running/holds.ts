@@ -9,7 +9,7 @@ import type { ChainFacts, RunningFacts } from './facts.js';
 import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 const REFUSALS = ['no-votes', ...LOST_VOTES, ...LOST_NODES];
-const NEXT = 'See docs/operation/pausing-and-resuming.md';
+const NEXT = 'Make sure that no other signer has the key, and resume the chain: docs/pausing.md#resume-a-chain';
 /** A new floor reaches the members one after the other. */
 const SPREAD_MS_MAX = 30_000;
 
@@ -21,16 +21,21 @@ const WORDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 export const SECOND_SIGNER: RunningCheck = {
+  /** The chain shows a vote of your key that the cluster did not make, so the cluster has paused it. */
   code: 'second-signer',
   severity: 'critical',
   state: 'PAUSED',
   hides: REFUSALS,
-  next: 'See docs/operation/a-second-signer.md',
+  next: 'Find the other signer and stop it. Only then resume the chain: docs/pausing.md#a-second-signer',
   run: eachChain((chain) => pauseOf(chain, (cause) => cause === 'second-signer')),
 };
 
 export const HOLD_CHECKS: readonly RunningCheck[] = [
   {
+    /**
+     * A chain needs your votes, and is held: by an `operator`, in `standby`, after a `recovery`, or for a `wrong-key`
+     * share, which you restore from the last backup.
+     */
     code: 'held',
     severity: 'critical',
     state: 'PAUSED',
@@ -43,6 +48,7 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
     ),
   },
   {
+    /** An operator has paused the chain. If another signer has the key for good, remove the chain. */
     code: 'paused',
     severity: 'warning',
     state: 'PAUSED',
@@ -55,6 +61,7 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** Some cosigners stand by, and the others do not. */
     code: 'part-standby',
     severity: 'warning',
     state: 'PART STANDBY',
@@ -67,11 +74,12 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** One cosigner's floor is above the last vote of the others, so it cannot stand in for them. */
     code: 'lone-floor',
     severity: 'warning',
     kind: 'floor',
     state: 'FLOOR DIFFERS',
-    next: NEXT,
+    next: 'If another signer has come that far, pause the chain. Otherwise see docs/pausing.md#correct-a-mistyped-floor',
     run: eachChain(loneFloors),
   },
 ];
@@ -107,7 +115,7 @@ function otherSigner({ live, signed }: ChainFacts): Pick<Found, 'detail' | 'next
   if (!live?.height || BigInt(live.height) <= signed || !/[sn]$/.test(live.blocks)) return undefined;
   return {
     detail: `Another signer votes with this key, last at height ${live.height}`,
-    next: 'Do not resume while it runs. If the chain has left for good, see docs/operation/back-to-one-signer.md',
+    next: 'Do not resume while it runs. If the chain has left for good, see docs/keys.md#leaving',
   };
 }
 

@@ -36,6 +36,7 @@ const KINDS: readonly (readonly [kind: string, words: string, next: string])[] =
 
 export const REQUEST_CHECKS: readonly RunningCheck[] = [
   {
+    /** One kind of request keeps being refused. For `raw-bytes` and `second-extension`, set `rawBytes`. */
     code: 'requests-refused',
     severity: 'warning',
     state: 'REFUSALS',
@@ -45,6 +46,7 @@ export const REQUEST_CHECKS: readonly RunningCheck[] = [
     run: eachChain(refusedKinds),
   },
   {
+    /** At three heights in a row, the validator's signed proposal did not become the block. */
     code: 'proposals-lost',
     severity: 'warning',
     state: 'PROPOSALS LOST',

@@ -11,6 +11,7 @@ const BUSY_MAX = 0.7;
 
 export const UPKEEP_CHECKS: readonly RunningCheck[] = [
   {
+    /** The signing thread had work for over 70 % of the last minute. When it is full, votes are missed. */
     code: 'busy',
     severity: 'warning',
     kind: 'busy',
@@ -20,14 +21,16 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
       busy > BUSY_MAX ? [{ cause: `the signing thread of ${cosigner} is ${Math.round(100 * busy)} % busy` }] : [],
   },
   {
+    /** The switch to a new consensus key needs you. */
     code: 'next-key',
     severity: 'warning',
     kind: 'key',
     what: 'keys',
-    next: 'See docs/operation/a-new-consensus-key.md',
+    next: 'Do what the finding says, and see docs/keys.md#a-new-consensus-key',
     run: ({ inside }) => (inside.keyProblems ?? []).map(({ text, chainId }) => ({ chainId, cause: text })),
   },
   {
+    /** A cosigner could not destroy the key shares of an epoch that has ended. */
     code: 'old-shares',
     severity: 'warning',
     kind: 'key',
@@ -39,6 +42,7 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
         : [{ cause: `${own.cosigner} could not destroy its old key shares: ${oldSharesProblem}` }],
   },
   {
+    /** Two cosigners' clocks differ by more than 5 s. */
     code: 'clock',
     severity: 'warning',
     kind: 'clock',
@@ -53,6 +57,7 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
     },
   },
   {
+    /** No nonces are prepared, so each vote takes one more round trip. */
     code: 'nonces',
     severity: 'warning',
     kind: 'nonces',
@@ -64,23 +69,26 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** A required backup is missing or cannot be written, and a scheduled refresh waits for it. */
     code: 'backup',
     severity: 'warning',
     kind: 'backup',
     what: 'backup',
-    next: 'See docs/operation/backing-up.md',
+    next: 'Run quorumsign backup, or check that backup.directory is mounted and has room',
     run: ({ inside }) => (inside.backupProblems ?? []).map(({ text }) => ({ cause: text })),
   },
   {
+    /** Redis gets no history. */
     code: 'redis',
     severity: 'warning',
     kind: 'redis',
     what: 'Redis',
-    next: 'Signing goes on; see audit.redis',
+    next: 'Check the server and audit.redis. Signing goes on',
     run: ({ inside: { redisProblem } }) =>
       redisProblem === undefined ? [] : [{ cause: `Redis gets no history: ${redisProblem}` }],
   },
   {
+    /** A receiver's file is bad, or the receiver refuses or keeps failing. */
     code: 'notify',
     severity: 'warning',
     kind: 'notify',

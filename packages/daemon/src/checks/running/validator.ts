@@ -12,6 +12,7 @@ const NEAR_MS = 600_000;
 const SILENCE = ['held', 'no-votes', ...LOST_VOTES, ...LOST_NODES];
 
 export const TOMBSTONED: RunningCheck = {
+  /** The chain has removed the validator for good, for a double sign. */
   code: 'tombstoned',
   severity: 'critical',
   state: 'TOMBSTONED',
@@ -28,6 +29,7 @@ export const TOMBSTONED: RunningCheck = {
 
 export const STANDING_CHECKS: readonly RunningCheck[] = [
   {
+    /** The chain has jailed the validator. First fix what kept it from voting: docs/chains.md#jailed */
     code: 'jailed',
     severity: 'critical',
     state: 'JAILED',
@@ -36,6 +38,10 @@ export const STANDING_CHECKS: readonly RunningCheck[] = [
     run: eachChain(jailed),
   },
   {
+    /**
+     * Half of the allowed misses are used up, or jail is under 10 minutes away. The `cause` is `paused`, `upgrade`,
+     * `unknown` or that of a silence.
+     */
     code: 'near-jail',
     severity: 'critical',
     state: 'NEAR JAIL',
@@ -44,6 +50,7 @@ export const STANDING_CHECKS: readonly RunningCheck[] = [
     run: eachChain(nearJail),
   },
   {
+    /** The validator has too little stake for the active set. */
     code: 'inactive',
     severity: 'warning',
     state: 'INACTIVE',

@@ -23,14 +23,16 @@ const SILENT_MS = 300_000;
 
 export const VOTE_CHECKS: readonly RunningCheck[] = [
   {
+    /** A chain that should vote gets no signatures. */
     code: 'no-votes',
     severity: 'critical',
     state: 'NO VOTES',
     hides: [...LOST_VOTES, ...LOST_NODES, 'heights'],
-    next: 'See docs/operation/runbook.md',
+    next: 'Look up its cause: docs/problems.md#why-no-votes-are-signed',
     run: eachChain(noVotes),
   },
   {
+    /** Some or all cosigners have no connection with a node's relay. */
     code: 'relay-away',
     severity: 'warning',
     state: 'RELAY AWAY',
@@ -45,6 +47,7 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** No node of the chain is connected. */
     code: 'no-node',
     severity: 'critical',
     state: 'NO NODE',
@@ -59,6 +62,10 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /**
+     * A node may be asking for heights that the chain has not reached, and each one that is signed costs a later vote.
+     * Compare with an explorer: docs/chains.md#height-limits
+     */
     code: 'heights',
     severity: 'critical',
     kind: 'height',
@@ -67,6 +74,7 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     run: eachChain(heightAlarm),
   },
   {
+    /** The chain has an entry, but no key yet. */
     code: 'no-key',
     severity: 'warning',
     state: 'NO KEY',
@@ -79,6 +87,7 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** Requests have got no signature in time. */
     code: 'votes-lost',
     severity: 'warning',
     next: 'Run quorumsign doctor on each cosigner',
@@ -88,6 +97,7 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
+    /** One of the chain's nodes has no cosigner. If it is gone for good, take it out of `nodes`. */
     code: 'node-away',
     severity: 'warning',
     state: 'NODE AWAY',
@@ -104,6 +114,7 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     ),
   },
   {
+    /** A connected node has asked for nothing for 5 minutes, while others vote. */
     code: 'node-silent',
     severity: 'warning',
     kind: 'node',

@@ -1,4 +1,4 @@
-/** The rules of `docs/internals/safety.md`, one file each. None imports the code that it checks. */
+/** The rules of `docs/safety.md`, one file each. None imports the code that it checks. */
 
 import { type Plan, struckBy } from '../plan.js';
 import { withoutResetChain } from '../resets.js';

@@ -1,5 +1,5 @@
 /**
- * Part of rule 7, and property L of the model (`docs/internals/model.md`). It concerns the highest
+ * Part of rule 7, and property L of the model (`test/model/README.md`). It concerns the highest
  * HRS that is marked on any disk. Some message there must always be able to get t shares. They come
  * from the cosigners that marked exactly this message, and from those whose mark is lower.
  *

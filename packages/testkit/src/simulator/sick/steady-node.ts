@@ -8,7 +8,7 @@ import type { Plan } from '../plan.js';
 import { signBytesOf } from '../votes.js';
 
 export const STEADY_NODE = 'steady-node';
-/** A node's retries and its handshake with the next cosigner (ADR 12). */
+/** A node's retries and its handshake with the next cosigner. */
 const TURN_MS = 200;
 
 /** A block is missed unless its node has the precommit within half of the block time. */

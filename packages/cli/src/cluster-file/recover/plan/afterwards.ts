@@ -22,7 +22,7 @@ export function leftToOperator(
     if (machine === undefined)
       return `${name} is missing. Empty its machine, or replace it in the file. Then run ${APPLY}`;
     if (empty.includes(machine) && serviceOf(entry) === 'operator')
-      return `${name} has no home. When the others sign, renew it: docs/by-hand/changing-the-members.md`;
+      return `${name} has no home. When the others sign, renew it: docs/separate-administrators.md#members`;
     if (empty.includes(machine) && namedIn(flags).includes(name) && !flags.destroyed.includes(name))
       return `The old disk of ${name} may come back, so it gets no new home yet. When the others sign, run ${APPLY}`;
     if (empty.includes(machine))
@@ -31,8 +31,6 @@ export function leftToOperator(
       ? []
       : `${name} is not recovered, so do not start it. When the others sign, move its home's content away, and run ${APPLY}`;
   });
-  const ofChains = leftOut.map(
-    (chainId) => `${chainId} is not signed. See "A chain is left out" in docs/operation/when-too-few-are-left.md`,
-  );
+  const ofChains = leftOut.map((chainId) => `${chainId} is not signed. See docs/recovery.md#a-chain-is-left-out`);
   return [...ofMachines, ...ofChains];
 }

@@ -6,7 +6,7 @@ import { fitnessProblems, lockedOut } from '../../plan/fitness.js';
 import type { Observed, Seen } from '../../plan/types.js';
 import type { Flags, Survey } from './types.js';
 
-export const BY_HAND = 'docs/by-hand/backing-up.md#restore-one';
+export const BY_HAND = 'docs/separate-administrators.md#a-recovery';
 type Situation = Pick<Survey, 'wanted' | 'observed' | 'flags'>;
 
 export function canSign({ seen }: Observed): boolean {
