@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
 import { systemClock } from '@quorumsign/base';
@@ -9,7 +10,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createNodeDialer } from '../src/dialer/create-node-dialer.js';
 import { SignedProposalResponse } from '../src/gen/privval/privval.js';
 import type { NodeServer } from '../src/grpc/node-server.js';
-import { LARGEST_REQUESTS_MAX } from '../src/grpc/request-budget.js';
+import { LARGEST_REQUESTS_MAX, RequestBudget } from '../src/grpc/request-budget.js';
 import { DelimitedReader, encodeDelimited, REQUEST_BYTES_MAX } from '../src/messages/framing.js';
 import { peerIdOf } from '../src/noise/peer-id.js';
 import { proposalSignBytes, signProposalRequest, type TestProposal } from '../src/test-node/node-messages.js';
@@ -174,6 +175,14 @@ describe('the memory for strangers', () => {
     await until(() => streams.some(({ closed }) => closed), PATIENCE_MS);
     expect(server.status().lastRefusal?.reason).toMatch(/too many compressed/);
     expect(lab.backend.requests).toEqual([]);
+  });
+
+  it('every piece counts that came together with the headers', () => {
+    const stream = Object.assign(new PassThrough(), { close: () => {} });
+    for (const piece of [packed(20_000), packed(20_000)]) stream.push(piece);
+    const reasons = [];
+    new RequestBudget({ nowMs: () => 0 }, (_, reason) => reasons.push(reason)).admit(stream, GZIP);
+    expect(reasons).toEqual([expect.stringMatching(/more than one message/)]);
   });
 
   it('a message that comes byte by byte does not keep the frames that carried it', () => {

@@ -119,8 +119,8 @@ export class RequestBudget {
       if (piece !== null && !stream.destroyed) see(piece);
       return !stream.destroyed && push(piece);
     };
-    // What came in one read with the headers is in the stream already.
-    const early: unknown = stream.readableLength > 0 ? stream.read() : undefined;
+    // What came in one read with the headers is in the stream already. Without a size, `read` gives only its first piece.
+    const early: unknown = stream.readableLength > 0 ? stream.read(stream.readableLength) : undefined;
     if (!Buffer.isBuffer(early)) return;
     stream.unshift(early);
     see(early);
