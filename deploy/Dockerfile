@@ -2,7 +2,7 @@
 #   docker build -f deploy/Dockerfile --build-arg RELEASE_FLAGS=--official-node -t quorumsign .
 # It is made from the commit that is checked out, so the context needs the folder .git.
 # This Node only builds. The image gets the one whose checksum is in deploy/release/node.json.
-FROM node:24.24.0-bookworm AS build
+FROM node:26.15.1-bookworm AS build
 WORKDIR /src
 COPY . .
 ARG RELEASE_FLAGS

@@ -24,7 +24,7 @@ jobs:
           package-manager-cache: false
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.27'
           cache: false
       - name: Install micromamba, with which the suites fetch their programs
         run: |

@@ -8,12 +8,12 @@ folder=${file%/*}/..
 PATH=$folder/node:$PATH
 if [ ! -e "$folder/node/node" ]; then
   if ! command -v node >/dev/null; then
-    echo 'quorumsign: there is no Node.js in the PATH, and 20.19 or newer is needed. This directory has no Node of its own: install one' >&2
+    echo 'quorumsign: there is no Node.js in the PATH, and 26 or newer is needed. This directory has no Node of its own: install one' >&2
     exit 2
   fi
 # On another platform the shell would only say "not found" of a file that is there.
 elif ! reason=$(NODE_OPTIONS='' "$folder/node/node" --version 2>&1); then
-  printf '%s\n' "quorumsign: the Node.js of this archive does not run on this machine ($reason). It needs Linux with glibc 2.28 or newer, on the CPU that the archive is named for. On Alpine (musl), use the container image." >&2
+  printf '%s\n' "quorumsign: the Node.js of this archive does not run on this machine ($reason). It needs Linux with glibc 2.28 or newer and libatomic, on the CPU that the archive is named for. On Alpine (musl), use the container image." >&2
   exit 2
 fi
 exec "$folder/program/packages/cli/bin/quorumsign.js" "$@"

@@ -3,7 +3,7 @@ export function readme({ name, version, commit, node, nodeOrigin }) {
   return `Quorumsign ${version}, commit ${commit.hash}
 A threshold remote signer for Tendermint and CometBFT validators
 
-This directory runs where it is. It has its own Node.js ${node}. So the machine needs nothing but a Linux with glibc.
+This directory runs where it is. It has its own Node.js ${node}. So the machine needs nothing but a Linux with glibc and libatomic.
 That Node is ${nodeOrigin}.
 
     bin/quorumsign --help

@@ -1,13 +1,16 @@
 // What a release takes from the machine that makes it: the files of Debian that the image needs.
 
 import { execFileSync, spawnSync } from 'node:child_process';
+import { machine } from 'node:os';
 
 /** The platform that this runs on, as releases call it. */
 export const PLATFORM = `${process.platform}-${process.arch}`;
 
 /** The shared libraries that a program is loaded with, and the loader itself. Absolute paths. */
 export function libraries(program) {
-  return execFileSync('ldd', [program], { encoding: 'utf8' }).match(/(?<=\s)\/\S+/g) ?? [];
+  // A newer compiler on this machine may bring copies of its own, which the loader would prefer to Debian's.
+  const env = { ...process.env, LD_LIBRARY_PATH: `/lib/${machine()}-linux-gnu` };
+  return execFileSync('ldd', [program], { env, encoding: 'utf8' }).match(/(?<=\s)\/\S+/g) ?? [];
 }
 
 /**

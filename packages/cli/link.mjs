@@ -44,7 +44,7 @@ const { output } = await build({
   treeshake: { moduleSideEffects: (file) => (ourPackage(file) && !/(bin|-main)\.js$/.test(file) ? false : undefined) },
   // The linked code reads like its source, with each constant in one place.
   optimization: { inlineConst: false },
-  checks: { ineffectiveDynamicImport: false, pluginTimings: false },
+  checks: { ineffectiveChunkOptimization: false, ineffectiveDynamicImport: false, pluginTimings: false },
   onLog: (level, log, pass) => pass(level === 'warn' ? 'error' : level, log),
   output: {
     // As deep as dist/commands, whose modules find the package from their own place.

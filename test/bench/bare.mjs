@@ -90,7 +90,7 @@ function serve() {
     stream.on('data', async (frame) => {
       const synced = durable();
       const parts = [Buffer.of(SHARES)];
-      for (let rest = frame; rest.length > 0; ) {
+      for (let rest = frame; rest.length > 0;) {
         const end = COMMITMENT_BYTES + 4 + rest.readUInt32LE(COMMITMENT_BYTES);
         const theirs = frost.parseCommitment(rest.subarray(0, COMMITMENT_BYTES), 1);
         const pair = pairs.shift();

@@ -20,7 +20,7 @@ export function highestMark(store, chainId) {
     for (let at = BLOCK; at + BLOCK <= bytes.length; at += BLOCK) {
       if (bytes.readUInt32LE(at) !== BATCH) continue;
       const end = at + bytes.readUInt32LE(at + 16);
-      for (let record = at + 32; record + 5 <= end; ) {
+      for (let record = at + 32; record + 5 <= end;) {
         const length = bytes.readUInt32LE(record + 1);
         const payload = bytes.subarray(record + 5, record + 5 + length);
         record += 5 + length;

@@ -74,7 +74,7 @@ function text(value) {
 /** The frames in the bytes that a server sent. An incomplete frame at the end is cut short. */
 export function framesOf(bytes) {
   const frames = [];
-  for (let at = 0; at + 9 <= bytes.length; ) {
+  for (let at = 0; at + 9 <= bytes.length;) {
     const end = at + 9 + bytes.readUIntBE(at, 3);
     frames.push({ type: bytes[at + 3], stream: bytes.readUInt32BE(at + 5), payload: bytes.subarray(at + 9, end) });
     at = end;

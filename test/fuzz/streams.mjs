@@ -100,7 +100,7 @@ export function* pieces(random, bytes) {
     yield bytes;
     return;
   }
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = 1 + random.below(random.pick([3, 50, 2000, 100_000]));
     yield bytes.subarray(at, at + length);
     at += length;

@@ -23,6 +23,8 @@ export class NodeClient {
     this.#client = new PrivValidatorAPI(address.replace('grpc://', ''), secured ?? credentials.createInsecure(), {
       'grpc.enable_retries': 0,
       'grpc.use_local_subchannel_pool': 1,
+      // gRPC would send the address as the server's name, and Node refuses that.
+      'grpc.ssl_target_name_override': 'localhost',
     });
     this.#chainId = chainId;
   }

@@ -184,7 +184,7 @@ async function fired(prometheus, what, matchers) {
 
 /** Each cosigner stays away for long enough to miss a scrape. The leader is the last, as in `cluster apply`. */
 async function restart({ cluster }) {
-  for (const left = new Set(cluster.names); left.size > 0; ) {
+  for (const left = new Set(cluster.names); left.size > 0;) {
     const leader = await cluster.untilLeader();
     const name = [...left].find((each) => each !== leader) ?? leader;
     left.delete(name);

@@ -88,7 +88,7 @@ async function disturb(cluster, startMs, signal) {
 async function watch(nodes, cluster, startMs, seen, signal) {
   const lineMs = Math.min(60_000, lastsMs / 6);
   let told = 0;
-  for (let nextLineMs = lineMs; Date.now() < startMs + lastsMs; ) {
+  for (let nextLineMs = lineMs; Date.now() < startMs + lastsMs;) {
     await sleep(SAMPLE_MS);
     signal.throwIfAborted();
     await collect(nodes, seen);

@@ -12,7 +12,7 @@ import { signingCluster } from '../support/fixture.mjs';
 import { check, refuse, suite } from '../support/suite.mjs';
 
 const VOTES_PER_SECOND = 5;
-/** Beyond an empty Node, whose own size depends much on its version. With Node 20 the sum is about 150. */
+/** Beyond an empty Node, whose own size depends much on its version. */
 const OWN_MIB_MAX = 110;
 /**
  * The mean of the last quarter may be this much above that of the third. The garbage collector

@@ -55,10 +55,7 @@ export const SUITES = [
     shows: 'real cosigners are killed under load',
     short: [300, 'node test/processes/kill.mjs --seconds 15'],
   },
-  underNode(
-    'oldest',
-    "the oldest supported Node, 20.19. conda-forge's build cannot leave root, so root skips the tests that do",
-  ),
+  underNode('oldest', 'the oldest supported Node'),
   underNode('pinned', 'the Node that a release ships'),
   { name: 'replace', shows: 'a machine is replaced', short: [300, 'node test/processes/replace.mjs'] },
   { name: 'recover', shows: 'too few stores are left', short: [300, 'node test/processes/recover.mjs'] },

@@ -8,7 +8,8 @@ import { pinnedNode } from '../../deploy/release/node.mjs';
 import { PLATFORM } from '../../deploy/release/system.mjs';
 import { fromConda, installOnce } from '../support/programs.mjs';
 
-const OLDEST = '20.19';
+/** The oldest build of Node 26 that conda-forge has. */
+const OLDEST = '26.1';
 const [which, program, ...args] = process.argv.slice(2);
 try {
   if (which !== 'oldest' && which !== 'pinned') throw new Error('Usage: with-node.mjs oldest|pinned [COMMAND...]');

@@ -1,14 +1,14 @@
 // The fields of every JSON answer, from the type of what a command prints. Types have the fields
 // that a run would show only on a bad day. An answer belongs to each command whose handler reaches it.
 
-import { SyntaxKind } from 'typescript/unstable/ast';
-import { TypeFlags } from 'typescript/unstable/sync';
+import { SyntaxKind } from 'typescript/ast';
+import { TypeFlags } from 'typescript/sync';
 import { alternativesOf, hasMembers } from './types.mjs';
 
 /**
  * @typedef {import('./types.mjs').Project} Project
  * @typedef {import('./types.mjs').Type} Type
- * @typedef {import('typescript/unstable/ast').Node} Node
+ * @typedef {import('typescript/ast').Node} Node
  */
 
 /** No answer is nested this deep, unless its type is recursive. */

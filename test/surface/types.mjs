@@ -3,11 +3,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { API, TypeFlags } from 'typescript/unstable/sync';
+import { API, TypeFlags } from 'typescript/sync';
 
 /**
- * @typedef {import('typescript/unstable/sync').Project} Project
- * @typedef {import('typescript/unstable/sync').Type} Type
+ * @typedef {import('typescript/sync').Project} Project
+ * @typedef {import('typescript/sync').Type} Type
  */
 
 /**
@@ -25,7 +25,7 @@ export function withTypes(checkout, read) {
     const config = join(folder, 'tsconfig.json');
     const compilerOptions = { composite: false, types: ['node'], typeRoots: [checkout.path('node_modules/@types')] };
     writeFileSync(config, JSON.stringify({ extends: checkout.path('tsconfig.base.json'), compilerOptions, files }));
-    return read(api.updateSnapshot({ openProjects: [config] }).getProject(config));
+    return read(api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config));
   } finally {
     api.close();
     rmSync(folder, { recursive: true, force: true });

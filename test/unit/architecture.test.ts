@@ -140,7 +140,7 @@ describe('the dependencies between packages', () => {
         }),
       );
       // Files that import no remaining file go, round after round. Only circles stay.
-      for (let before = -1; before !== next.size; ) {
+      for (let before = -1; before !== next.size;) {
         before = next.size;
         for (const [file, imported] of next) if (!imported.some((each) => next.has(each))) next.delete(file);
       }

@@ -1,5 +1,5 @@
 #!/bin/sh
-':' //; command -v node >/dev/null || { echo 'quorumsign: there is no node in the PATH. Install Node.js 20.19 or newer.' >&2; exit 2; }
+':' //; command -v node >/dev/null || { echo 'quorumsign: there is no node in the PATH. Install Node.js 26 or newer.' >&2; exit 2; }
 ':' //; export MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072
 ':' //; exec node --inspect-port=192.0.2.1:1024 --max-semi-space-size=8 --no-parallel-scavenge --max-old-space-size=256 -- "$0" "$@"
 
@@ -15,7 +15,8 @@
 //
 // SIGUSR1 opens Node's debugger. Through it every user of the machine could read the key share. So
 // the debugger gets an address that no machine has (RFC 5737). It never opens, no matter how early
-// the signal comes. `--disable-sigusr1` would say this plainly, but Node 20 does not start with it.
+// the signal comes. `--disable-sigusr1` would say this plainly, but a Node that is too old would end
+// at that option, before it is refused below with the reason.
 //
 // The two variables are for glibc, which manages the memory outside of the heap. It keeps the
 // memory of large messages, unless each of them is mapped by itself and the threads share arenas.
@@ -28,9 +29,8 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 // An older Node would end somewhere with a message that names another reason.
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
-  process.stderr.write(`quorumsign: expected Node.js 20.19 or newer, found ${process.versions.node}\n`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(`quorumsign: expected Node.js 26 or newer, found ${process.versions.node}\n`);
   process.exit(2);
 }
 

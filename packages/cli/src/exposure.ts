@@ -20,7 +20,7 @@ const EXPOSING: readonly (readonly [RegExp, string])[] = [
   // `--inspect-port` opens nothing.
   [/^--inspect(-brk|-brk-node|-wait)?$/, DEBUGGER],
   [/^--(heapsnapshot|heap-prof|cpu-prof|report|tls-keylog|abort-on-uncaught-exception|trace-event)/, FILES],
-  [/^(-r|--require|--import|--loader|--experimental-loader|--experimental-(default-)?config-file)$/, CODE],
+  [/^(-r|--(experimental-)?(require|import|loader|package-map|snapshot-blob|(default-)?config-file))$/, CODE],
 ];
 
 export interface ProcessSettings {

@@ -1,4 +1,4 @@
-/** The options of V8 that depend on the version of Node, or on the command. The launcher has the others. */
+/** The options of V8 that depend on the load, or on the command. The launcher has the others. */
 
 import { setFlagsFromString } from 'node:v8';
 
@@ -9,13 +9,12 @@ const BUSY = 0.15;
 /**
  * Under the launcher's limit, V8 collects the whole heap whenever it has grown by a third. With many
  * chains that is every few seconds, so a busy process lets it double first. A quiet one would only get
- * larger. An older Node keeps its smaller memory, because its machine may have been sized for that.
+ * larger.
  */
 export function collectLessOftenWhenBusy(
-  system: Pick<NodeJS.Process, 'versions' | 'cpuUsage'> = process,
+  system: Pick<NodeJS.Process, 'cpuUsage'> = process,
   setFlags: (flags: string) => void = setFlagsFromString,
 ): void {
-  if (Number.parseInt(system.versions.node, 10) < 24) return;
   let beforeMs = 0;
   setInterval(() => {
     const usedMs = system.cpuUsage().user / 1000;

@@ -5,7 +5,6 @@ import { openStore } from '@quorumsign/home/store';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
-import { isStuckAsRoot } from './unprivileged.js';
 
 let folder: string;
 beforeAll(async () => {
@@ -190,7 +189,7 @@ describe('config check', () => {
   });
 
   // Only root can make files for another user, and switch to that user.
-  describe.runIf(process.getuid?.() === 0 && !isStuckAsRoot)('in a pod', () => {
+  describe.runIf(process.getuid?.() === 0)('in a pod', () => {
     const USER = 64_123;
     const FS_GROUP = 64_124;
     const groups = process.getgroups?.() ?? [];

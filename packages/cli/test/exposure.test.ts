@@ -51,6 +51,9 @@ describe('settings that let others read the memory of this process', () => {
     '--require=spy.cjs',
     '-r',
     '--import=spy.mjs',
+    '--config-file=spy.json',
+    '--experimental-package-map=spy.json',
+    '--snapshot-blob=spy.blob',
   ])('%s is refused on the command line and in NODE_OPTIONS', (option) => {
     const name = option.split('=')[0]?.replaceAll('_', '-') ?? '';
     const settings = [
@@ -148,7 +151,7 @@ async function untilStarted(child: ChildProcessByStdio<null, Readable, Readable>
 
 /** Sends SIGUSR1 as soon as Node handles it. Before that, the signal would end the process. */
 async function signalAtOnce(child: ChildProcess): Promise<void> {
-  for (let caught = 0n; (caught & SIGUSR1_BIT) === 0n; ) {
+  for (let caught = 0n; (caught & SIGUSR1_BIT) === 0n;) {
     expect(child.exitCode).toBe(null);
     const status = await readFile(`/proc/${child.pid}/status`, 'utf8');
     caught = BigInt(`0x${/^SigCgt:\s*([0-9a-f]+)$/m.exec(status)?.[1]}`);

@@ -14,9 +14,9 @@ it('the launcher uses flags that this version of V8 knows', () => {
 
 it('the launcher refuses a Node that is too old', () => {
   const old =
-    "data:text/javascript,Object.defineProperty(process,'versions',{value:{...process.versions,node:'20.18.3'}})";
+    "data:text/javascript,Object.defineProperty(process,'versions',{value:{...process.versions,node:'24.24.0'}})";
   const { status, stderr } = spawnSync(process.execPath, ['--import', old, launcher, 'version'], { encoding: 'utf8' });
-  const text = 'quorumsign: expected Node.js 20.19 or newer, found 20.18.3\n';
+  const text = 'quorumsign: expected Node.js 26 or newer, found 24.24.0\n';
   expect({ status, stderr }).toEqual({ status: 2, stderr: text });
 });
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
-import { isStuckAsRoot, unprivileged } from './unprivileged.js';
+import { unprivileged } from './unprivileged.js';
 
 let folder: string;
 // A command loads its code when it runs, and the unprivileged user may not be able to read this checkout.
@@ -32,23 +32,20 @@ async function create(out: string): Promise<{ code: number; err: string }> {
 }
 
 describe('--out', () => {
-  it.skipIf(isStuckAsRoot)(
-    'in a folder that is not writable: FILE with the given path, no temporary name, and what to do',
-    async () => {
-      const around = join(folder, 'around');
-      await mkdir(around);
-      await chmod(around, 0o555);
-      const { code, err } = await unprivileged(() => create(join(around, 'cluster')));
-      expect(err).toContain(
-        `FILE: ${join(around, 'cluster')}: this directory cannot be made: no permission (EACCES); check owner and mode of it and of the directory around it, or choose another --out; nothing was written`,
-      );
-      expect(err).not.toContain('.tmp');
-      expect(code).toBe(2);
-      expect(await readdir(around)).toEqual([]);
-    },
-  );
+  it('in a folder that is not writable: FILE with the given path, no temporary name, and what to do', async () => {
+    const around = join(folder, 'around');
+    await mkdir(around);
+    await chmod(around, 0o555);
+    const { code, err } = await unprivileged(() => create(join(around, 'cluster')));
+    expect(err).toContain(
+      `FILE: ${join(around, 'cluster')}: this directory cannot be made: no permission (EACCES); check owner and mode of it and of the directory around it, or choose another --out; nothing was written`,
+    );
+    expect(err).not.toContain('.tmp');
+    expect(code).toBe(2);
+    expect(await readdir(around)).toEqual([]);
+  });
 
-  it.skipIf(isStuckAsRoot)('that is not readable: FILE, because something might be overwritten', async () => {
+  it('that is not readable: FILE, because something might be overwritten', async () => {
     const out = join(folder, 'out');
     await mkdir(out);
     await chmod(out, 0o000);

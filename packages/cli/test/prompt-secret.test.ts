@@ -1,4 +1,5 @@
 import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import type { ReadStream } from 'node:tty';
 import { expect, it } from 'vitest';
 import { promptSecret } from '../src/prompt-secret.js';
@@ -9,7 +10,7 @@ async function typing(keys: string): Promise<{ secret: string; shown: string; mo
   const output = new PassThrough();
   const answer = promptSecret('Passphrase: ', input as unknown as ReadStream, output);
   for (const key of keys) input.write(key);
-  return { secret: await answer, shown: String(output.read()), modes };
+  return { secret: await answer, shown: await text(output.end()), modes };
 }
 
 it.each([

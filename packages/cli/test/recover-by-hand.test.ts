@@ -26,7 +26,7 @@ import { type TestContext, testContext } from './context.js';
 import { freePort } from './ports.js';
 import { NO_OLD_DISKS, recoverTogether } from './recover-together.js';
 import { ALL } from './running-cluster.js';
-import { isStuckAsRoot, NOBODY, unprivileged } from './unprivileged.js';
+import { NOBODY, unprivileged } from './unprivileged.js';
 
 let directory: string;
 let context: TestContext;
@@ -109,7 +109,7 @@ describe('recover', () => {
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
   });
 
-  it.skipIf(isStuckAsRoot)('does not take a store for empty if it only may not read it', async () => {
+  it('does not take a store for empty if it only may not read it', async () => {
     expect(await recover('--floor', '77')).toBe(0);
     const retired = `${store()}.retired-1`;
     await rm(store(), { recursive: true });

@@ -4,7 +4,7 @@
  */
 
 import { FRAME_BYTES_MAX as TRANSPORT_BYTES_MAX } from '@quorumsign/net/peer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Frame, Refusal } from '../src/gen/cosigner/cosigner.js';
 import { FIRST_EPOCH } from '../src/signing/epoch.js';
@@ -38,11 +38,11 @@ describe('a frame', () => {
     expect(FRAME_BYTES_MAX).toBe(TRANSPORT_BYTES_MAX);
   });
 
-  it('that is too large leaves as several, with the same items in the same order', () => {
+  it('that is too large leaves as several, with the same items in the same order', async () => {
     const sizeOf = (frame: Frame) => Frame.encode(frame).finish().length;
     const correctedFloors = fc.array(fc.bigInt({ min: 1n, max: 1n << 60n }), { maxLength: 40 });
     const replies = fc.array(fc.string({ maxLength: 60 }), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         correctedFloors,
         replies,

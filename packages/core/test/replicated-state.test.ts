@@ -1,5 +1,5 @@
 import { encodeVoteSignBytes, type Hrs, hrsKey, type ParsedSignBytes, parseSignBytes } from '@quorumsign/sign-state';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { EpochChange } from '../src/gen/cosigner/cosigner.js';
 import { decodeSnapshotData, encodeEnd, encodeIntent, encodeResult } from '../src/signing/replication/entry-data.js';
@@ -206,14 +206,14 @@ describe('replicated results', () => {
     expect(verified).toEqual([1n, 1n, 2n, 3n]);
   });
 
-  it('are the same as if each had been verified when it came', () => {
+  it('are the same as if each had been verified when it came', async () => {
     const step = fc.record({
       height: fc.integer({ min: 1, max: 200 }),
       block: fc.integer({ min: 1, max: 2 }),
       isTrue: fc.boolean(),
       asks: fc.constantFrom('nothing', 'result', 'above', 'highest'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         state = fresh();
         const known = new Map<string, ParsedSignBytes>();

@@ -42,17 +42,17 @@ it('the log goes on after its disk was full', async () => {
   expect(String(free.read())).toBe('kept');
 });
 
-it.each(['json', 'text'])('only the journal gets the priority of each line: %s', (format) => {
-  const prefixes = (journalStream: string) => {
+it.each(['json', 'text'])('only the journal gets the priority of each line: %s', async (format) => {
+  const prefixes = async (journalStream: string) => {
     const stream = new PassThrough();
     const logger = createLogger(
       { level: 'debug', format, base: {} },
       logOutput(() => stream, journalStream),
     );
     for (const level of ['debug', 'info', 'warn', 'error', 'fatal'] as const) logger[level]('x');
-    return String(stream.read()).match(/^<\d>/gm);
+    return (await text(stream.end())).match(/^<\d>/gm);
   };
   const { dev, ino } = fstatSync(2, { bigint: true });
-  expect(prefixes(`${dev}:${ino}`)).toEqual(['<7>', '<6>', '<4>', '<3>', '<2>']);
-  expect(prefixes(`${dev}:${ino + 1n}`)).toBeNull();
+  expect(await prefixes(`${dev}:${ino}`)).toEqual(['<7>', '<6>', '<4>', '<3>', '<2>']);
+  expect(await prefixes(`${dev}:${ino + 1n}`)).toBeNull();
 });

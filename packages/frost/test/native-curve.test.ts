@@ -1,5 +1,5 @@
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { loadArithmetic } from '../src/arithmetic.js';
 import { NativeCurve } from '../src/native-curve.js';
@@ -25,14 +25,14 @@ describe('the native build of libsodium', () => {
     expect(native).toBeDefined();
   });
 
-  it('gives the results and the errors of the WebAssembly build', () => {
+  it('gives the results and the errors of the WebAssembly build', async () => {
     const scalar = fc.oneof(bytes, fc.constant(new Uint8Array(32)));
     const point = fc.oneof(
       bytes,
       bytes.map((seed) => ed25519.getPublicKey(seed)),
       fc.constantFrom(...torsion.map((each) => each.toBytes())),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(scalar, point, point, (s, p, q) => {
         const outcomes = (sodium: Sodium) =>
           [

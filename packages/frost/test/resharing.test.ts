@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ResharingPlan } from '../src/index.js';
 import { CONTEXT, dealAll, dealt, found, frost, givenTo, type Sharing, type Size, upTo } from './ceremony.js';
@@ -90,7 +90,7 @@ describe('a reshared key', () => {
     expect(signatureVerifies(third, [1, 3])).toBe(true);
   });
 
-  it('is the same key for any holders and any threshold', () => {
+  it('is the same key for any holders and any threshold', async () => {
     const sharing = fc
       .uniqueArray(fc.oneof(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 65_535 })), {
         minLength: 1,
@@ -110,7 +110,7 @@ describe('a reshared key', () => {
         signers: fc.subarray(to.identifiers, { minLength: to.threshold }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(ceremonies, ({ from, to, dealers, signers }) => {
         const old = dealt(from.threshold, from.identifiers);
         const next = reshare({ group: old.group, dealers, ...to }, old);

@@ -1,5 +1,5 @@
 import { isProblem, type Problem } from '@quorumsign/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
@@ -41,8 +41,8 @@ const chunks = fc.tuple(heads, fc.array(fc.uint8Array({ maxLength: 400 }), { max
 
 describe('random bytes from a peer that has not proved its identity', () => {
   for (const [name, create] of Object.entries(LAYERS)) {
-    it(`over ${name} are refused, or the signer waits for more`, () => {
-      fc.assert(
+    it(`over ${name} are refused, or the signer waits for more`, async () => {
+      await fc.assert(
         fc.property(chunks, ([head, rest]) => {
           const layer = create();
           layer.hello();
@@ -102,50 +102,46 @@ describeVectors('altered requests in correct frames', messageVectors, (vectors) 
   it('are answered in order or end the session with a typed error, and the backend gets what the bytes mean', async () => {
     let asked = 0;
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(mutated, { maxLength: 6 }),
-        fc.integer({ min: 1, max: 300 }),
-        async (messages, size) => {
-          const backend = new KeyBackend();
-          const context = { chainId, backend, signExtensions: 'when-wanted' } as const;
-          const ignore = () => undefined;
-          const channel = new FakeChannel({
-            onConnected: ignore,
-            onFirstByte: ignore,
-            onSecured: ignore,
-            onBytes: ignore,
-            onClosed: ignore,
-          });
-          const failures: Problem[] = [];
-          const expected: (string | undefined)[] = [];
-          const session = new NodeSession(
-            { requestBytesMax: REQUEST_BYTES_MAX, silentMs: undefined },
-            {
-              channel,
-              clock: new ManualClock(),
-              handler: async (bytes, signal) => {
-                const before = backend.requests.length;
-                const handled = await handleMessage(bytes, context, signal);
-                if (backend.requests.length > before) expected.push(meantSignBytes(bytes, chainId));
-                return handled;
-              },
-              events: { onRequest: ignore, onGaveUp: ignore, onFailed: (error) => failures.push(error) },
+      fc.property(fc.array(mutated, { maxLength: 6 }), fc.integer({ min: 1, max: 300 }), async (messages, size) => {
+        const backend = new KeyBackend();
+        const context = { chainId, backend, signExtensions: 'when-wanted' } as const;
+        const ignore = () => undefined;
+        const channel = new FakeChannel({
+          onConnected: ignore,
+          onFirstByte: ignore,
+          onSecured: ignore,
+          onBytes: ignore,
+          onClosed: ignore,
+        });
+        const failures: Problem[] = [];
+        const expected: (string | undefined)[] = [];
+        const session = new NodeSession(
+          { requestBytesMax: REQUEST_BYTES_MAX, silentMs: undefined },
+          {
+            channel,
+            clock: new ManualClock(),
+            handler: async (bytes, signal) => {
+              const before = backend.requests.length;
+              const handled = await handleMessage(bytes, context, signal);
+              if (backend.requests.length > before) expected.push(meantSignBytes(bytes, chainId));
+              return handled;
             },
-          );
-          const stream = Buffer.concat(messages.map((message) => encodeDelimited(message)));
-          for (let at = 0; at < stream.length; at += size) session.receive(stream.subarray(at, at + size));
-          while (session.busy) await new Promise<void>((resolve) => setImmediate(resolve));
-          // The peer's bytes must cause the error. A code that stands for a bug of the signer fails
-          // the test.
-          for (const { code } of failures) expect(code).toBe('MESSAGE_MALFORMED');
-          expect(channel.sent.length + failures.length).toBe(
-            failures.length === 0 ? messages.length : channel.sent.length + 1,
-          );
-          expect(backend.requests.map(({ signBytes }) => toHex(signBytes))).toEqual(expected);
-          expect(backend.rawRequests.length).toBeLessThanOrEqual(messages.length);
-          asked += backend.requests.length;
-        },
-      ),
+            events: { onRequest: ignore, onGaveUp: ignore, onFailed: (error) => failures.push(error) },
+          },
+        );
+        const stream = Buffer.concat(messages.map((message) => encodeDelimited(message)));
+        for (let at = 0; at < stream.length; at += size) session.receive(stream.subarray(at, at + size));
+        while (session.busy) await new Promise<void>((resolve) => setImmediate(resolve));
+        // The peer's bytes must cause the error. A code that stands for a bug of the signer fails
+        // the test.
+        for (const { code } of failures) expect(code).toBe('MESSAGE_MALFORMED');
+        expect(channel.sent.length + failures.length).toBe(
+          failures.length === 0 ? messages.length : channel.sent.length + 1,
+        );
+        expect(backend.requests.map(({ signBytes }) => toHex(signBytes))).toEqual(expected);
+        expect(backend.rawRequests.length).toBeLessThanOrEqual(messages.length);
+        asked += backend.requests.length;
+      }),
       { seed: SEED, numRuns: 400 },
     );
     // Otherwise too few requests reached the backend, and the test would prove nothing.
@@ -155,7 +151,7 @@ describeVectors('altered requests in correct frames', messageVectors, (vectors) 
   it('over gRPC are answered, or refused with a status', async () => {
     const methods = Object.keys(METHODS).filter((name): name is Method => name in METHODS);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...methods),
         fc.oneof(mutated, fc.uint8Array({ maxLength: 200 })),
         async (method, body) => {

@@ -112,6 +112,8 @@ export class Lab {
     const client = new Client(targetOf(server), credentials, {
       'grpc.enable_retries': 0,
       'grpc.use_local_subchannel_pool': 1,
+      // gRPC would send the address as the server's name, and Node refuses that.
+      'grpc.ssl_target_name_override': 'localhost',
     });
     this.#clients.push(client);
     return client;

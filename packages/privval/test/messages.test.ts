@@ -1,5 +1,5 @@
 import { isProblem } from '@quorumsign/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { describeVectors } from '../../../test/support/vectors.js';
 import { DelimitedReader, encodeDelimited } from '../src/messages/framing.js';
@@ -152,8 +152,8 @@ describe('privval requests', () => {
     expect(decodeOrCode(hex(bytes))).toBe('MESSAGE_MALFORMED');
   });
 
-  it('any bytes are refused or read as the reference decoder reads them', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), expectSameMeaning), { numRuns: 2_000 });
+  it('any bytes are refused or read as the reference decoder reads them', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), expectSameMeaning), { numRuns: 2_000 });
   });
 });
 
@@ -238,9 +238,9 @@ describe('privval replies', () => {
 });
 
 describe('delimited framing', () => {
-  it('returns all messages, whatever the chunks are', () => {
+  it('returns all messages, whatever the chunks are', async () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(messages, fc.integer({ min: 1, max: 400 }), (sent, chunkBytes) => {
         const stream = Buffer.concat(sent.map((message) => encodeDelimited(message)));
         const reader = new DelimitedReader(300);

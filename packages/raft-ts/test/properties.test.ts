@@ -1,7 +1,7 @@
 /**
  * Compares quorum arithmetic, the log and the journal with models that are too simple to be wrong.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry, Ready, Snapshot } from '../src/index.js';
 import { Journal } from '../src/journal.js';
@@ -17,9 +17,9 @@ describe('quorum arithmetic', () => {
     }
   });
 
-  it('the quorum index is the highest that a majority has reached', () => {
+  it('the quorum index is the highest that a majority has reached', async () => {
     const matches = fc.array(fc.bigInt(0n, 20n), { minLength: 1, maxLength: 15 });
-    fc.assert(
+    await fc.assert(
       fc.property(matches, (all) => {
         const reached = (index: bigint) => all.filter((match) => match >= index).length * 2 > all.length;
         let naive = 0n;
@@ -29,9 +29,9 @@ describe('quorum arithmetic', () => {
     );
   });
 
-  it('an election is pending as long as the silent members can still decide it', () => {
+  it('an election is pending as long as the silent members can still decide it', async () => {
     const votes = fc.array(fc.constantFrom(true, false, undefined), { minLength: 1, maxLength: 15 });
-    fc.assert(
+    await fc.assert(
       fc.property(votes, (all) => {
         const tally = new VoteTally(all.map((_, i) => `m${i}`));
         all.forEach((vote, i) => {
@@ -46,13 +46,13 @@ describe('quorum arithmetic', () => {
 });
 
 describe('the log', () => {
-  it('equals a plain array of entries after any appends, cuts, compactions and restores', () => {
+  it('equals a plain array of entries after any appends, cuts, compactions and restores', async () => {
     const step = fc.record({
       what: fc.constantFrom('append', 'append', 'append', 'truncate', 'compact', 'restore'),
       at: fc.nat({ max: 8 }),
       bytes: fc.nat({ max: 5 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const log = new RaftLog(undefined, []);
         let naive: Entry[] = [];
@@ -240,8 +240,8 @@ class JournalModel {
 }
 
 describe('the journal', () => {
-  it('always knows up to which index the disk equals the memory', () => {
-    fc.assert(
+  it('always knows up to which index the disk equals the memory', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 40 }), (commands) => {
         const model = new JournalModel();
         for (const next of commands) model.run(next);
@@ -250,9 +250,9 @@ describe('the journal', () => {
     );
   });
 
-  it('finds the last entry that two logs may share, as a plain search does', () => {
+  it('finds the last entry that two logs may share, as a plain search does', async () => {
     const terms = fc.array(fc.bigInt(1n, 5n), { maxLength: 12 }).map((all) => all.sort((a, b) => Number(a - b)));
-    fc.assert(
+    await fc.assert(
       fc.property(terms, fc.bigInt(0n, 15n), fc.bigInt(0n, 6n), (all, index, term) => {
         const log = new RaftLog(
           undefined,

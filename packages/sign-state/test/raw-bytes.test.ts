@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   checkRawBytes,
@@ -99,9 +99,9 @@ describe('raw bytes', () => {
     });
   }
 
-  it('with a well-formed prefix never parse as sign bytes, and sign bytes never begin with one', () => {
+  it('with a well-formed prefix never parse as sign bytes, and sign bytes never begin with one', async () => {
     const prefix = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9:._/-]{7,20}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(prefix, fc.uint8Array({ maxLength: 200 }), (begin, rest) => {
         expect(begin).toMatch(PREFIX_PATTERN);
         const bytes = Uint8Array.of(...text(begin), ...rest);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   checkSign,
@@ -55,9 +55,9 @@ describe('the rule', () => {
     });
   }
 
-  it('allows nothing at or below a floor', () => {
+  it('allows nothing at or below a floor', async () => {
     const floor: Mark = { height: 10n, round: 2 ** 31 - 1, step: 'precommit', signBytes: undefined };
-    fc.assert(
+    await fc.assert(
       fc.property(voteArbitrary, (vote) => {
         const verdict = checkSign(floor, parseSignBytes(encodeVoteSignBytes(vote)));
         expect(verdict.kind).toBe(vote.height > 10n ? 'new' : 'denied');
@@ -65,8 +65,8 @@ describe('the rule', () => {
     );
   });
 
-  it('says new exactly above the mark, and same only for equal bytes', () => {
-    fc.assert(
+  it('says new exactly above the mark, and same only for equal bytes', async () => {
+    await fc.assert(
       fc.property(voteArbitrary, voteArbitrary, fc.boolean(), (first, second, sameHeight) => {
         const mark = parseSignBytes(encodeVoteSignBytes(first));
         const other = sameHeight ? { ...second, height: first.height, round: first.round, type: first.type } : second;

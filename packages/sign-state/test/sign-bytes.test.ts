@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { describeVectors, ownVectors, type VectorSets } from '../../../test/support/vectors.js';
 import {
@@ -168,8 +168,8 @@ describe('sign bytes', () => {
     );
   });
 
-  it('round-trips every vote and proposal', () => {
-    fc.assert(
+  it('round-trips every vote and proposal', async () => {
+    await fc.assert(
       fc.property(voteArbitrary, (vote) => {
         const parsed = parseSignBytes(encodeVoteSignBytes(vote));
         expect(parsed).toMatchObject({
@@ -180,15 +180,15 @@ describe('sign bytes', () => {
         });
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(proposalArbitrary, (proposal) => {
         expect(parseSignBytes(encodeProposalSignBytes(proposal))).toMatchObject(proposal);
       }),
     );
   });
 
-  it('tells a difference in the timestamp from every other difference', () => {
-    fc.assert(
+  it('tells a difference in the timestamp from every other difference', async () => {
+    await fc.assert(
       fc.property(voteArbitrary, voteArbitrary, (vote, other) => {
         const a = parseSignBytes(encodeVoteSignBytes(vote));
         const moved = parseSignBytes(encodeVoteSignBytes({ ...vote, timestamp: other.timestamp }));
@@ -201,7 +201,7 @@ describe('sign bytes', () => {
     );
   });
 
-  it('finds two messages equal exactly when their encodings with the same timestamp are equal', () => {
+  it('finds two messages equal exactly when their encodings with the same timestamp are equal', async () => {
     const message = fc.record({
       type: fc.constantFrom('proposal', 'prevote', 'precommit'),
       height: fc.bigInt(1n, 2n),
@@ -226,7 +226,7 @@ describe('sign bytes', () => {
         : encodeVoteSignBytes({ ...rest, type, timestamp });
     };
     let equals = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(message, message, fc.boolean(), (one, two, isSame) => {
         const other = isSame ? { ...one, seconds: two.seconds } : two;
         const [a, b] = [parseSignBytes(encode(one, one.seconds)), parseSignBytes(encode(other, other.seconds))];
@@ -242,8 +242,8 @@ describe('sign bytes', () => {
 
 type Arbitrated<A> = A extends fc.Arbitrary<infer T> ? T : never;
 
-it('a parsed vote stays as it is when the Buffer that it came in is used again', () => {
-  fc.assert(
+it('a parsed vote stays as it is when the Buffer that it came in is used again', async () => {
+  await fc.assert(
     fc.property(voteArbitrary, (vote) => {
       const buffer = Buffer.from(encodeVoteSignBytes(vote));
       const parsed = parseSignBytes(buffer);

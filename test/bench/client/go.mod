@@ -1,6 +1,6 @@
 module quorumsign.test/bench
 
-go 1.23.5
+go 1.27.0
 
 require github.com/cometbft/cometbft v0.38.25
 

@@ -38,7 +38,7 @@ export async function runRows(runs, jobs, onResult) {
     programs.set(flags, found);
   }
   const tools = temporaryDirectory('sick-tools');
-  for (const tool of ['disk', 'router']) run(tools, 'cc', '-O1', '-o', tool, here(`${tool}.c`));
+  for (const tool of ['disk', 'router']) run(tools, 'cc', '-std=gnu23', '-O1', '-o', tool, here(`${tool}.c`));
   const waiting = runs.values();
   let nextStartMs = 0;
   const work = async () => {

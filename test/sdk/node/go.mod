@@ -1,6 +1,6 @@
 module quorumsign/sdkd
 
-go 1.26.5
+go 1.27.0
 
 require (
 	cosmossdk.io/api v1.1.0

@@ -1,6 +1,6 @@
 module quorumsign.test/vectors/celestia
 
-go 1.24.0
+go 1.27.0
 
 require (
 	github.com/cometbft/cometbft v0.38.17

@@ -1,6 +1,6 @@
 module quorumsign.test/vectors/horcrux
 
-go 1.21
+go 1.27.0
 
 require (
 	github.com/cometbft/cometbft v0.38.2

@@ -1,3 +1,3 @@
 module quorumsign.test/vectors/own
 
-go 1.21
+go 1.27.0

@@ -1,6 +1,6 @@
 module quorumsign.test/vectors/tendermint
 
-go 1.21
+go 1.27.0
 
 require (
 	github.com/tendermint/go-amino v0.14.1

@@ -24,8 +24,7 @@ export const LINE_CHARACTERS_MAX = 32 * 1024 * 1024;
 
 /** A step of `cluster apply`, or an operation of the table. */
 export type Request =
-  | { readonly part: PartRequest }
-  | { readonly operation: Operation; readonly output: 'text' | 'json' };
+  { readonly part: PartRequest } | { readonly operation: Operation; readonly output: 'text' | 'json' };
 
 const requestSchema = z.union([
   // `doPart` checks it. Its schema loads the whole cosigner, which a pause must not wait for.

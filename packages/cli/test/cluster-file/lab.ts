@@ -192,7 +192,7 @@ export class Lab {
   /** Kills a run after each change that it makes for the first time, until one finishes. @returns those changes */
   async applyWithKills(): Promise<string[]> {
     const kills: string[] = [];
-    for (let isKilled = true; isKilled; ) {
+    for (let isKilled = true; isKilled;) {
       isKilled = false;
       this.between = async (call, pass) => {
         if (isKilled) return GONE;

@@ -196,13 +196,7 @@ export interface Sent {
  * behind them, and their commits do not clear its height.
  */
 export type RefusalCode =
-  | 'NOT_SERVED'
-  | 'HELD'
-  | 'ROUND_TOO_HIGH'
-  | 'HEIGHT_LEFT_OUT'
-  | 'HEIGHT_TOO_HIGH'
-  | 'RACING'
-  | 'LEFT_BEHIND';
+  'NOT_SERVED' | 'HELD' | 'ROUND_TOO_HIGH' | 'HEIGHT_LEFT_OUT' | 'HEIGHT_TOO_HIGH' | 'RACING' | 'LEFT_BEHIND';
 
 /** See `SignOutcome` of @quorumsign/privval, which has the same shape. */
 export type Outcome =
@@ -222,8 +216,7 @@ export type Outcome =
   | { readonly kind: 'gave-up'; readonly reason: string; readonly code?: RefusalCode | undefined };
 
 export type RawOutcome =
-  | { readonly kind: 'signed'; readonly signature: Uint8Array }
-  | Exclude<Outcome, { kind: 'signed' }>;
+  { readonly kind: 'signed'; readonly signature: Uint8Array } | Exclude<Outcome, { kind: 'signed' }>;
 
 /** Bytes without height, round and step that a node asks to have signed. */
 export interface RawRequest {

@@ -1,5 +1,5 @@
 import { compareHrs, equalBytes, floorMark, type MarkRecord } from '@quorumsign/sign-state';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Carrying, highestMark, markOfOther, markToBegin } from '../../src/epochs/proofs/carried-marks.js';
 import { underResetNumber } from '../../src/epochs/proofs/carried-resets.js';
@@ -112,15 +112,15 @@ describe('a new member begins', () => {
     expect(begin([restarted, closing(2, markAt(7n), [[1, known]])])).toMatchObject({ height: 7n });
   });
 
-  it('at or above every signature of the old epoch, with as many liars as it tolerates', () => {
+  it('at or above every signature of the old epoch, with as many liars as it tolerates', async () => {
     const sizes = fc.constantFrom([3, 2], [4, 3], [5, 3], [5, 4], [7, 5]) as fc.Arbitrary<[number, number]>;
     const drawn = fc.record({
       size: sizes,
-      seed: fc.infiniteStream(fc.nat(1000)),
+      seed: fc.iterator(fc.nat(1000)),
       height: fc.bigInt(1n, 4n),
       block: fc.integer({ min: 1, max: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(drawn, ({ size: [n, t], seed, height, block }) => {
         const next = (bound: number) => (seed.next().value ?? 0) % bound;
         const shuffled = Array.from({ length: n }, (_, at) => at + 1).sort(() => next(3) - 1);

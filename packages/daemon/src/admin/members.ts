@@ -85,7 +85,7 @@ export function memberCommands(
   return {
     show: async () => {
       // A member is backed up when its change has ended, and that backup must not have the old shares.
-      for (const endMs = performance.now() + REMOVAL_MS_MAX; ; ) {
+      for (const endMs = performance.now() + REMOVAL_MS_MAX; ;) {
         const [status, old] = [cosigner.epochStatus(), cosigner.oldShares()];
         const isEnding = status.change === undefined && status.epoch.number > 0 && old.areGoing === true;
         if (!isEnding || performance.now() >= endMs)

@@ -111,11 +111,7 @@ class CosignerShell implements Cosigner {
   #reloadNotes: string[] | undefined;
 
   constructor(config: CosignerConfig, deps: CosignerDeps, log: DurableLog, frost: Frost & KeyGenerator) {
-    let die: (reason: FatalReason) => void = () => {};
-    this.fatal = new Promise((resolve) => {
-      die = resolve;
-    });
-    this.#die = die;
+    ({ promise: this.fatal, resolve: this.#die } = Promise.withResolvers<FatalReason>());
     this.#logger = deps.logger;
     this.#log = log;
     this.#admittedBy = deps.admittedBy;

@@ -138,8 +138,7 @@ export class NodeEndpoints {
   /** For each chain that has nodes. */
   statusByChain(): Map<string, EndpointStatus[]> {
     const all = new Map<string, EndpointStatus[]>();
-    for (const running of this.#running.values())
-      all.set(running.chain.chainId, [...(all.get(running.chain.chainId) ?? []), statusOf(running)]);
+    for (const running of this.#running.values()) all.getOrInsert(running.chain.chainId, []).push(statusOf(running));
     return all;
   }
 
@@ -164,7 +163,7 @@ export class NodeEndpoints {
     // A relay uses all cosigners at once, so they would all leave it together.
     for (const { chain, node } of this.#running.values())
       if (node.kind === 'dial' && node.dialer.status().relay === undefined)
-        byChain.set(chain.chainId, [...(byChain.get(chain.chainId) ?? []), node.dialer]);
+        byChain.getOrInsert(chain.chainId, []).push(node.dialer);
     for (const [chainId, dialers] of byChain) {
       const nodes = dialers.map((dialer) => ({
         dialer,

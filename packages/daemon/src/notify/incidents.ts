@@ -134,7 +134,7 @@ export class Incidents {
           (nowMs - learnedMs < GATHER_MS || incident.chainIds.includes(sighting.chainId)),
       );
       const group = `${urgencyOf(sighting)} ${sighting.topic}`;
-      if (!isTold) groups.set(group, [...(groups.get(group) ?? []), sighting]);
+      if (!isTold) groups.getOrInsert(group, []).push(sighting);
     }
     return [...groups.values()].flatMap((alike) => {
       const first = alike.find(({ hasLasted }) => hasLasted);

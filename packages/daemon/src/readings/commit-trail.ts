@@ -65,7 +65,7 @@ export class CommitTrail {
     const aheadMs = Math.max(shown?.aheadMs ?? 0, newest.timeMs - this.#deps.now().getTime());
     const tip = shown !== undefined && shown.tip.height > newest.height ? shown.tip : newest;
     const unread = this.#unread(tip.height);
-    for (let mayGoOn = true; mayGoOn && unread.length > 0; ) {
+    for (let mayGoOn = true; mayGoOn && unread.length > 0;) {
       const reads = unread.splice(0, READS_AT_ONCE).map((height) => this.#readCanonical(height));
       mayGoOn = (await Promise.all(reads)).includes(true);
     }

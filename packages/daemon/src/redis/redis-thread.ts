@@ -95,7 +95,7 @@ export class RedisThread {
     this.#worker = worker;
     this.#isLoading = true;
     worker.on('message', (message: FromThread) => this.#take(message));
-    worker.on('error', (error) => this.#changed(`its answer cannot be read: ${error.message}`));
+    worker.on('error', (error: Error) => this.#changed(`its answer cannot be read: ${error.message}`));
     worker.on('exit', () => {
       for (const { reject } of this.#asked.values()) reject(new Error('the connection was lost'));
       this.#asked.clear();

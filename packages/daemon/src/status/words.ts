@@ -20,14 +20,7 @@ export function someOf(names: readonly string[]): string {
 
 /** The groups are in the order of their first items, and none is empty. */
 export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, [T, ...T[]]> {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(items, keyOf) as Map<string, [T, ...T[]]>;
 }
 
 /** A duration in the largest unit that gives at least 2. */

@@ -81,7 +81,7 @@ export function parseUsableConfig(text: string, file: string, hasShare?: HasShar
   const maySkip = new Set(known).size === known.length && entries.length <= CHAINS_MAX;
   // The rules that concern several values are checked only when each value is valid. Every turn
   // leaves out one more entry, or is the last.
-  for (let left = [...entries.keys()]; ; ) {
+  for (let left = [...entries.keys()]; ;) {
     const value = problems.length === 0 ? plain : { ...Object(plain), chains: left.map((at) => entries[at]) };
     const found = check(source, value, hasShare, left);
     if ('config' in found) {

@@ -90,7 +90,7 @@ export async function headOf(segment: Segment): Promise<string[]> {
 
 /** The complete lines, some hundred at a time. Votes are signed in between. */
 export async function* slicesOf(content: Buffer): AsyncGenerator<string[]> {
-  for (let from = 0; from < content.length; ) {
+  for (let from = 0; from < content.length;) {
     if (from > 0) await nextTurn();
     const to = content.indexOf('\n', from + SLICE_BYTES) + 1 || content.length;
     yield completeLines(content.subarray(from, to));

@@ -27,7 +27,7 @@ export async function shardFilesByChain(paths: readonly string[]): Promise<Map<s
     const names = await readdir(path).catch(() => undefined);
     for (const file of names?.filter((name) => name.endsWith('.json')).map((name) => join(path, name)) ?? [path]) {
       const { chainId } = await readPublicShard(file, frost);
-      byChain.set(chainId, [...(byChain.get(chainId) ?? []), file]);
+      byChain.getOrInsert(chainId, []).push(file);
     }
   }
   return byChain;

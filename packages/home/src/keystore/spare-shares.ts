@@ -91,7 +91,7 @@ export async function findSpareFiles(files: readonly string[]): Promise<Map<stri
         const spare = fileAt({ folder: path, keyId: chainId }, extname(file).slice(1));
         const content = await readKeyFile(spare, false).catch(noKeyFile);
         if (content && (await readKeyFile(file, false).catch(noKeyFile))?.equals(content))
-          found.set(file, [...(found.get(file) ?? []), spare]);
+          found.getOrInsert(file, []).push(spare);
       }
     }
   }

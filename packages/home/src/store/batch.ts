@@ -43,8 +43,7 @@ export interface Batch {
 
 /** The content that is found at an offset where a batch could begin. */
 export type BatchVerdict =
-  | { readonly kind: 'intact'; readonly batch: Batch }
-  | { readonly kind: 'broken'; readonly found: string };
+  { readonly kind: 'intact'; readonly batch: Batch } | { readonly kind: 'broken'; readonly found: string };
 
 /** The fields of a batch's header that the writer chooses. */
 export interface BatchSeal {

@@ -72,7 +72,7 @@ export class NodeDirectory extends NodeReader implements BlockDirectory {
     const handle = await attempt('create', name, () => this.fs.promises.open(join(this.path, name), 'wx+', 0o600));
     try {
       const zeros = new Uint8Array(Math.min(ZERO_CHUNK_BYTES, sizeBytes));
-      for (let at = 0; at < sizeBytes; ) {
+      for (let at = 0; at < sizeBytes;) {
         const length = Math.min(zeros.length, sizeBytes - at);
         const { bytesWritten } = await attempt('write', name, () => handle.write(zeros, 0, length, at));
         await attempt('sync', name, () => handle.datasync());

@@ -7,16 +7,7 @@ import { errnoOf, isProblem, Problem } from '@quorumsign/base';
  * others do not.
  */
 export type FileOperation =
-  | 'write'
-  | 'sync'
-  | 'create'
-  | 'open'
-  | 'read'
-  | 'list'
-  | 'rename'
-  | 'remove'
-  | 'close'
-  | 'lock';
+  'write' | 'sync' | 'create' | 'open' | 'read' | 'list' | 'rename' | 'remove' | 'close' | 'lock';
 
 /** No space and no quota: to an operator they are the same. */
 const FULL = new Set(['ENOSPC', 'EDQUOT']);

@@ -484,7 +484,7 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
     [{ height: undefined }, 'height: expected a decimal string, found none'],
     [{ height: null }, 'height: expected a decimal string, found null'],
     [{ height: [] }, 'height: expected a decimal string, found a list'],
-    [{ round: 1.5 }, 'round: expected a whole number from 0, or a decimal string, found something else'],
+    [{ round: 1.5 }, 'round: expected a whole number from 0, found something else'],
     [{ round: undefined }, 'round: expected a whole number from 0, or a decimal string, found none'],
     [{ step: '2' }, 'step: expected a whole number from 0 to 3, found a string'],
     [{ step: 1.5 }, 'step: expected a whole number from 0 to 3, found something else'],

@@ -10,7 +10,7 @@ import {
   MemoryDisk,
   memoryStore,
 } from '@quorumsign/testkit/memory-store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { crc32c } from '../../src/store/crc32c.js';
 import type { DurableLog, LogRecord } from '../../src/store/durable-log.js';
@@ -301,30 +301,27 @@ describe('a crash at any operation', () => {
     it(`that keeps ${name}: leaves a prefix with every acknowledged append, and no synced block is rewritten`, async () => {
       let promisedMax = -1;
       await fc.assert(
-        fc.asyncProperty(
-          fc.array(fc.integer({ min: 1, max: 6000 }), { minLength: 3, maxLength: 16 }),
-          async (steps) => {
-            for (let crashAt = 0; ; crashAt++) {
-              const disk = new MemoryDisk();
-              await memoryStore(disk).create(IDENTITY, [], STORE_ID, OPTIONS);
-              const from = disk.operations;
-              disk.gate = ({ index }) => (index === from + crashAt ? 'lose-power' : 'perform');
-              const found: Found = { asked: -1, promised: -1 };
-              await Promise.race([runHistory(disk, steps, found), halted(disk)]);
-              const reached = disk.operations > from + crashAt;
-              disk.gate = () => 'perform';
-              disk.losePower(outcome(crashAt));
-              const again = await memoryStore(disk).open(IDENTITY, OPTIONS);
-              const recovered = texts(again.recovered.records);
-              expect(recovered).toEqual(recovered.map((_, at) => `r${at}`));
-              expect(recovered.length).toBeGreaterThan(found.promised);
-              expect(recovered.length).toBeLessThanOrEqual(found.asked + 1);
-              promisedMax = Math.max(promisedMax, found.promised);
-              expect(disk.rewrites).toEqual([]);
-              if (!reached) break;
-            }
-          },
-        ),
+        fc.property(fc.array(fc.integer({ min: 1, max: 6000 }), { minLength: 3, maxLength: 16 }), async (steps) => {
+          for (let crashAt = 0; ; crashAt++) {
+            const disk = new MemoryDisk();
+            await memoryStore(disk).create(IDENTITY, [], STORE_ID, OPTIONS);
+            const from = disk.operations;
+            disk.gate = ({ index }) => (index === from + crashAt ? 'lose-power' : 'perform');
+            const found: Found = { asked: -1, promised: -1 };
+            await Promise.race([runHistory(disk, steps, found), halted(disk)]);
+            const reached = disk.operations > from + crashAt;
+            disk.gate = () => 'perform';
+            disk.losePower(outcome(crashAt));
+            const again = await memoryStore(disk).open(IDENTITY, OPTIONS);
+            const recovered = texts(again.recovered.records);
+            expect(recovered).toEqual(recovered.map((_, at) => `r${at}`));
+            expect(recovered.length).toBeGreaterThan(found.promised);
+            expect(recovered.length).toBeLessThanOrEqual(found.asked + 1);
+            promisedMax = Math.max(promisedMax, found.promised);
+            expect(disk.rewrites).toEqual([]);
+            if (!reached) break;
+          }
+        }),
         { numRuns: 6 },
       );
       // Otherwise no append was ever acknowledged before a crash, and the test would prove nothing.

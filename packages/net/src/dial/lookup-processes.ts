@@ -43,11 +43,10 @@ export const START_AGAIN_MS = 60_000;
 const VARIABLES = ['RES_OPTIONS', 'LOCALDOMAIN', 'HOSTALIASES', 'RESOLV_HOST_CONF', 'LD_LIBRARY_PATH', 'SystemRoot'];
 
 /**
- * SIGUSR1 would open Node's debugger to every user of the machine. As in the command's launcher, the
- * debugger gets an address that no machine has (RFC 5737), and the signal gets a handler. The child
- * kills itself, because an exit would wait for its lookups.
+ * SIGUSR1 would open Node's debugger to every user of the machine. The child kills itself, because an
+ * exit would wait for its lookups.
  */
-const NODE_FLAGS = ['--title=quorumsign-dns', '--inspect-port=192.0.2.1:1024', '--v8-pool-size=1'];
+const NODE_FLAGS = ['--title=quorumsign-dns', '--disable-sigusr1', '--v8-pool-size=1'];
 const PROGRAM = `
 const end = () => process.kill(process.pid, 'SIGKILL');
 const send = (message) => process.send(message, (error) => error && end());

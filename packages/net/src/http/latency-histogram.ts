@@ -60,7 +60,7 @@ export class LatencyHistogram {
     if (known !== undefined) return known;
     const labels = `chain="${escapeLabel(chain)}",step="${escapeLabel(step)}"`;
     const series = { labels, counts: [...this.#bounds.map(() => 0), 0], sum: 0 };
-    this.#chains.set(chain, (this.#chains.get(chain) ?? new Map<string, Series>()).set(step, series));
+    this.#chains.getOrInsert(chain, new Map()).set(step, series);
     return series;
   }
 }

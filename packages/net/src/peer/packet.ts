@@ -153,7 +153,7 @@ function contentOf(bytes: Uint8Array, mayGoOn = false): Uint8Array {
 function decodeBundle(content: Uint8Array): Uint8Array[] {
   if (content.length > BUNDLE_BYTES_MAX) throw malformed(`a bundle of ${content.length} bytes`);
   const frames: Uint8Array[] = [];
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     if (content[at] !== TAG.frame) throw malformed(`the tag ${content[at]} in a bundle`);
     const frame = contentOf(content.subarray(at), true);
     // A copy: a field that the receiver keeps must not keep the whole bundle in memory.

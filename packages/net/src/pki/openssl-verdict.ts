@@ -26,7 +26,7 @@ import { noChain } from './problems.js';
 
 /**
  * The `ciphers` option of a side that verifies. At this level OpenSSL refuses RSA below 2048 bits and
- * SHA-1 anywhere on the path. Node 20 has a lower level by default.
+ * SHA-1 anywhere on the path. The default depends on the build of Node.
  */
 export const STRONG_CIPHERS: string = `${DEFAULT_CIPHERS}:@SECLEVEL=2`;
 

@@ -1,7 +1,7 @@
 /** Either end dials, and the handshake leaves one connection. The test moves the time by hand. */
 
 import { silentLogger } from '@quorumsign/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MemoryPair } from '../../../testkit/src/memory-network/memory-stream.js';
 import { NEWCOMERS_MAX } from '../../src/peer/admission.js';
@@ -73,10 +73,10 @@ function expectOneConnection(...ends: [Process, Process]): void {
   expect(lastId(ends[0])).toBe(lastId(ends[1]));
 }
 
-it('two cosigners that dial each other at once keep one connection', () => {
+it('two cosigners that dial each other at once keep one connection', async () => {
   const way = fc.record({ setupMs: fc.nat(600), delayMs: fc.nat(300) });
   let crossings = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(way, way, fc.nat(2 * HEAD_START_MS), (ofAlpha, ofBeta, alphaStartsMs) => {
       const { clock, pair } = network();
       const { alpha, beta } = pair(ofAlpha, { ...ofBeta, to: undefined });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Connection } from '../../src/peer/connection.js';
 import { makeHello } from '../../src/peer/hello.js';
@@ -39,9 +39,9 @@ const steps = fc
   .map(([greet, rest]): Step[] => (greet ? [{ packet: HELLO }, ...rest] : rest));
 
 describe('a connection with a peer that sends anything at all', () => {
-  it('reports its events in order, ends once, and leaves neither a timer nor a stream', () => {
+  it('reports its events in order, ends once, and leaves neither a timer nor a stream', async () => {
     let opened = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.boolean(), (script, initiator) => {
         const clock = new ManualClock();
         const told: string[] = [];

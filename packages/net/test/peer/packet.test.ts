@@ -1,5 +1,5 @@
 import { Problem } from '@quorumsign/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Packet as Generated } from '../../src/peer/gen/peer/peer.js';
 import {
@@ -141,9 +141,9 @@ describe('packet', () => {
     }
   });
 
-  it('never crashes on arbitrary bytes', () => {
+  it('never crashes on arbitrary bytes', async () => {
     const kind = fc.constantFrom(0x0a, 0x12, 0x1a, 0x22, 0x2a, 0x00);
-    fc.assert(
+    await fc.assert(
       fc.property(kind, fc.uint8Array({ maxLength: 100 }), (tag, content) => {
         reencode(Uint8Array.from([tag, content.length, ...content]));
         reencode(content);

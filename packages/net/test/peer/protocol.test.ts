@@ -201,6 +201,7 @@ describe('a stream with a good certificate', () => {
     const client = new Client(
       beta.address,
       credentials.createSsl(ca, key, cert, { checkServerIdentity: () => undefined }),
+      { 'grpc.ssl_target_name_override': 'beta' },
     );
     const first = client.makeBidiStreamRequest(EXCHANGE_PATH, passThrough, passThrough);
     first.on('error', () => {});

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeIdentityUri, NAME_BYTES_MAX, parseIdentityUri } from '../../src/pki/cosigner-identity.js';
 
@@ -38,9 +38,9 @@ describe('identity URI', () => {
     }
   });
 
-  it('decodes every name that it encodes', () => {
+  it('decodes every name that it encodes', async () => {
     const name = fc.string({ unit: 'binary', minLength: 1, maxLength: 32 });
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, (cluster, cosigner) => {
         expect(parseIdentityUri(encodeIdentityUri({ cluster, cosigner }))).toEqual({ cluster, cosigner });
       }),

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync } from 'node:crypto';
 import { isProblem, Problem } from '@quorumsign/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   holdsPrivateKey,
@@ -118,9 +118,9 @@ describe('readNodeCertificates', () => {
     expect(readNodeCertificates('x', one.pem + 'x'.repeat(NODE_PEM_BYTES_MAX - one.pem.length)).length).toBe(1);
   });
 
-  it('returns certificates or refuses, and never crashes, for any text', () => {
+  it('returns certificates or refuses, and never crashes, for any text', async () => {
     const cut = fc.integer({ min: 0, max: one.pem.length });
-    fc.assert(
+    await fc.assert(
       fc.property(cut, cut, fc.string({ maxLength: 40 }), (from, to, between) => {
         const text = one.pem.slice(0, from) + between + one.pem.slice(to);
         try {

@@ -1,5 +1,5 @@
 import { Problem } from '@quorumsign/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   commonNameOf,
@@ -59,8 +59,8 @@ describe('parseSubjectAltName', () => {
     expect(() => parseSubjectAltName(text)).toThrow(/^ARGUMENT: subject alternative name: expected DNS:.*found "/);
   });
 
-  it('reads or refuses any text, and reads its own output in the same way', () => {
-    fc.assert(
+  it('reads or refuses any text, and reads its own output in the same way', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.ipV4(), fc.ipV6(), fc.domain(), fc.webUrl()), (text) => {
         try {
           const name = formatSubjectAltName(parseSubjectAltName(text));

@@ -143,7 +143,7 @@ export class NodeServer {
     this.#health.stop();
     this.#listener?.stopListening();
     this.giveUp('this signer is stopping');
-    // Under Node 24 it calls back before the last answers have left.
+    // It can call back before the last answers have left.
     this.#grpc.tryShutdown(() => {});
     await this.#listener?.drained(STOP_MS_MAX);
     this.#grpc.forceShutdown();

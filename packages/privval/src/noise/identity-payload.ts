@@ -59,7 +59,7 @@ function isSignedBy(identity: IdentityKey, message: Uint8Array, signature: Uint8
 
 function decode(payload: Uint8Array): { readonly key: Uint8Array; readonly signature: Uint8Array } {
   const fields = new Map<number, Uint8Array>();
-  for (let at = 0; at < payload.length; ) {
+  for (let at = 0; at < payload.length;) {
     const tag = payload[at] ?? 0;
     const [length, start] = readLength(payload, at + 1);
     if ((tag & 7) !== 2 || fields.has(tag) || start + length > payload.length)

@@ -86,8 +86,7 @@ export type TestSignResult =
   | { readonly kind: 'refused'; readonly code: number; readonly description: string };
 
 export type TestRawSignResult =
-  | { readonly kind: 'signed'; readonly signature: Uint8Array }
-  | Extract<TestSignResult, { kind: 'refused' }>;
+  { readonly kind: 'signed'; readonly signature: Uint8Array } | Extract<TestSignResult, { kind: 'refused' }>;
 
 export class TestNode {
   readonly #options: Required<TestNodeOptions>;

@@ -39,7 +39,7 @@ const members = new Map(NAMES.map((name) => [name, new Member(name)]));
 
 /** Lets all members work and delivers their messages, until nothing is left to do. */
 function settle(): void {
-  for (let busy = true; busy; ) {
+  for (let busy = true; busy;) {
     const network: Message[] = [];
     for (const member of members.values()) member.work((messages) => network.push(...messages));
     for (const message of network) members.get(message.to)?.raft.step(message);

@@ -42,9 +42,7 @@ export function startWatchdog(logger: Logger): () => void {
 }
 
 function launch(): ChildProcess {
-  // The launcher's option that keeps the debugger shut.
-  const options = process.execArgv.filter((option) => option.startsWith('--inspect-port'));
-  const child = spawn(process.execPath, [...options, fileURLToPath(MAIN), String(process.pid)], {
+  const child = spawn(process.execPath, ['--disable-sigusr1', fileURLToPath(MAIN), String(process.pid)], {
     // As a standard stream, the log would be made blocking, for the relay too.
     stdio: ['pipe', 'ignore', 'ignore', 2],
   });

@@ -22,7 +22,7 @@ export async function shrink(plan: Plan): Promise<Plan> {
     if (runs++ >= RUNS_MAX) return false;
     return isSame(await runPlan(candidate), rule);
   };
-  for (let isSmaller = true; isSmaller && runs < RUNS_MAX; ) {
+  for (let isSmaller = true; isSmaller && runs < RUNS_MAX;) {
     isSmaller = false;
     for (const each of smaller(best)) {
       const candidate = withoutStrangers(each);

@@ -1,3 +1,3 @@
 module github.com/hashicorp/go-getter
 
-go 1.26.5
+go 1.27.0

@@ -114,7 +114,7 @@ export async function refresh(session: Session): Promise<Answer | Answer[]> {
   for (const each of seen) if (each.underWay?.id !== change.id) await approveOn(session, each.name, change);
   const { epoch } = change.change;
   context.tell(`Waiting for epoch ${epoch}. The cosigners go on if this is interrupted, and then need new backups`);
-  for (const endMs = context.now().getTime() + WAIT_MS_MAX; context.now().getTime() < endMs; ) {
+  for (const endMs = context.now().getTime() + WAIT_MS_MAX; context.now().getTime() < endMs;) {
     await context.sleep(LOOK_MS);
     await session.look();
     // It is not asked again, so no wait would show its new epoch.

@@ -99,7 +99,7 @@ function whyNotStop({ observed }: Session, name: string, chainId: string): strin
 
 async function waitWhile(session: Session, problem: () => string | undefined): Promise<void> {
   const { context } = session;
-  for (const endMs = context.now().getTime() + WAIT_MS_MAX; context.now().getTime() < endMs; ) {
+  for (const endMs = context.now().getTime() + WAIT_MS_MAX; context.now().getTime() < endMs;) {
     await session.look();
     if (!session.mayBeStale && problem() === undefined) return;
     await context.sleep(LOOK_MS);

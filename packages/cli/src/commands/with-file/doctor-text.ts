@@ -19,7 +19,7 @@ export function doctorText(answers: readonly Answer[]): { readonly text: string;
       // Each machine has its own figures and paths, so the words cannot tell whether it is the same fault.
       const key = JSON.stringify([row.grade, row.what, row.code]);
       const namesByText = merged.get(key)?.namesByText ?? new Map<string, Set<string>>();
-      namesByText.set(row.text, (namesByText.get(row.text) ?? new Set<string>()).add(answer.name));
+      namesByText.getOrInsert(row.text, new Set()).add(answer.name);
       merged.set(key, { row, namesByText });
     }
   const all = [...merged.values()].sort((a, b) => ORDER.indexOf(a.row.grade) - ORDER.indexOf(b.row.grade));

@@ -120,8 +120,7 @@ export interface Heard {
 }
 
 export type NewStoreVerdict =
-  | { readonly kind: 'takes-part' | 'waits' }
-  | { readonly kind: 'not-first'; readonly reason: string };
+  { readonly kind: 'takes-part' | 'waits' } | { readonly kind: 'not-first'; readonly reason: string };
 
 /**
  * Compares this cosigner's store with what a peer remembers of it.

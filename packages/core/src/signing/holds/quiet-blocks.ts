@@ -59,11 +59,7 @@ export interface QuietEvidence {
 }
 
 export type QuietWaitCode =
-  | 'clocks-differ'
-  | 'future-blocks'
-  | 'no-fresh-endpoint'
-  | 'heights-differ'
-  | 'too-few-blocks';
+  'clocks-differ' | 'future-blocks' | 'no-fresh-endpoint' | 'heights-differ' | 'too-few-blocks';
 
 export type QuietBlocksVerdict =
   | { readonly kind: 'quiet'; readonly floor: bigint; readonly lagging: readonly string[] }

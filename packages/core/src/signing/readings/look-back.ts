@@ -141,7 +141,7 @@ function* searchCommits(from: bigint, below: bigint): Search {
     if (shown === 'signed') return undefined;
     if (shown !== 'missing') continue;
     // A node prunes from below, so halving finds the lowest commit that it has kept.
-    for (whole = below; whole - height > 1n; ) {
+    for (whole = below; whole - height > 1n;) {
       const middle = (height + whole) / 2n;
       const there = yield middle;
       if (there === 'signed') return undefined;
