@@ -26,7 +26,7 @@ export async function monitoringLines(checkout) {
 
 /** A scrape shows only the series that have a value. The registry knows all. @param {import('./checkout.mjs').Checkout} checkout */
 async function metricLines(checkout) {
-  const { prototype } = checkout.library(checkout.path('packages/daemon'), 'prom-client').Registry;
+  const { prototype } = checkout.library(checkout.path('packages/daemon'), '@prometheus-io/client').Registry;
   const { registerMetric } = prototype;
   /** @type {{ name: string, type: string, labelNames: string[], upperBounds?: number[] }[]} */
   const metrics = [];

@@ -5,7 +5,7 @@
  * never the sum.
  */
 
-import { Counter, Gauge, type Registry } from 'prom-client';
+import { Counter, Gauge, type Registry } from '@prometheus-io/client';
 import { INCLUSIONS } from './on-chain.js';
 import { type ChainJson, SILENCE_CAUSES, type StatusJson } from './status-schema.js';
 
@@ -36,11 +36,11 @@ export function createGauges(registry: Registry): (status: StatusJson) => void {
 }
 
 function declareGauges(registry: Registry) {
-  const gauge = (name: string, help: string, ...labelNames: string[]): Gauge =>
+  const gauge = (name: string, help: string, ...labelNames: string[]): Gauge<string> =>
     new Gauge({ name, help, labelNames, registers: [registry] });
-  const counter = (name: string, help: string, ...labelNames: string[]): Counter =>
+  const counter = (name: string, help: string, ...labelNames: string[]): Counter<string> =>
     new Counter({ name, help, labelNames, registers: [registry] });
-  const ofValidator = (name: string, help: string, ...more: string[]): Gauge =>
+  const ofValidator = (name: string, help: string, ...more: string[]): Gauge<string> =>
     gauge(name, help, 'chain', 'validator', ...more);
   return {
     ready: gauge('quorumsign_ready', '1 while requests can be signed'),

@@ -10,8 +10,8 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Counter, collectDefaultMetrics, Registry } from '@prometheus-io/client';
 import { LatencyHistogram } from '@quorumsign/net/http';
-import { Counter, collectDefaultMetrics, Registry } from 'prom-client';
 import { createGauges } from './gauges.js';
 import type { StatusJson } from './status-schema.js';
 
@@ -27,7 +27,7 @@ export const SIGN_LATENCY_BUCKETS_SECONDS: readonly number[] = [
   0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5,
 ];
 
-/** The delay of the event loop is measured so often. Each time wakes the process up. */
+/** The delay and the use of the event loop are measured so often. Each time wakes the process up. */
 const LOOP_LOOK_MS = 500;
 
 /** A scrape lets votes be signed after so many characters, which take a few milliseconds. */
@@ -63,7 +63,11 @@ export interface Metrics {
 export function createMetrics(options: MetricsOptions = {}): Metrics {
   const registry = new Registry();
   if (options.processMetrics ?? true)
-    collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LOOP_LOOK_MS });
+    collectDefaultMetrics({
+      register: registry,
+      eventLoopMonitoringPrecision: LOOP_LOOK_MS,
+      eventLoopUtilizationTimeout: LOOP_LOOK_MS,
+    });
   const counters = createCounters(registry);
   const latency = new LatencyHistogram(SIGN_LATENCY_BUCKETS_SECONDS);
   const setGauges = createGauges(registry);

@@ -1,6 +1,6 @@
 /**
  * The histogram of signing latency, in Prometheus's text format. With 256 chains it has 11,000 lines.
- * prom-client writes them in one piece, and no vote is signed meanwhile.
+ * Prometheus's client library writes them in one piece, and no vote is signed meanwhile.
  */
 
 const NAME = 'quorumsign_sign_latency_seconds';
