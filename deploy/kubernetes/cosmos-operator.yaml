@@ -9,6 +9,8 @@ spec:
         priv_validator_laddr = "tcp://127.0.0.1:26669"
   podTemplate:
     containers:
+      # The operator looks only at the first container to decide on an upgrade, and merges in this order.
+      - name: node
       - name: relay
         image: localhost/quorumsign:VERSION
         args: [relay, --config, /relay/config/relay.yaml, --identity, /relay/identity]

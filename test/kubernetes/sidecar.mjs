@@ -83,6 +83,8 @@ export function sidecarEvents({ program, cluster, names, upgrade, ownAddress }) 
     // The operator does not run here. Kubernetes only checks the part that would go into its pods.
     const securityContext = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
     const spec = { ...parse(example('cosmos-operator.yaml')).spec.podTemplate, securityContext };
+    deepEqual(spec.containers[0], { name: 'node' });
+    spec.containers[0].image = 'localhost/node';
     const input = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'patched' }, spec });
     await must('kubectl', ['apply', '--dry-run=server', '--validate=strict', '-n', NAMESPACE, '-f', '-'], { input });
   };
