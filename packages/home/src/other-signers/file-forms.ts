@@ -43,6 +43,7 @@ const FIELDS: readonly (readonly [FileForm, readonly string[]])[] = [
   ['tmkmsState', ['height', 'block_id']],
   ['state', ['height', 'round', 'step']],
   ['key', ['address', 'priv_key']],
+  ['key', ['pub_key', 'priv_key']],
   ['nodeKey', ['priv_key']],
 ];
 

@@ -17,7 +17,7 @@ import { type FileForm, formOf, takeApart, tmkmsKeyIn, wrongForm } from './file-
 const ED25519 = 'tendermint/PrivKeyEd25519';
 
 const typed = fields({ type: shortText(0, 100), value: z.base64('expected base64') });
-const keySchema = fields({ address: shortText(0, 100), pub_key: typed, priv_key: typed });
+const keySchema = fields({ address: shortText(0, 100).optional(), pub_key: typed, priv_key: typed });
 
 /** Gno.land's file has other names of types, and its address in bech32. */
 const gnoTyped = z.object({ '@type': z.string(), value: z.base64() });
@@ -34,6 +34,8 @@ const REMEDIES: Partial<Record<FileForm, string>> = {
   horcruxPeerKey: 'to move from Horcrux see docs/move-in.md#from-horcrux',
   publicShard: 'give it with --shards',
 };
+
+const NAMED_MAX = 5;
 
 /** Forms that have the key in them. */
 const WITH_KEY: readonly FileForm[] = ['key', 'generatedKey', 'oldKey'];
@@ -93,6 +95,7 @@ function cometKey(file: string, content: Buffer): ValidatorKey {
   if (found !== undefined && !WITH_KEY.includes(found))
     throw wrongForm(file, { expected: 'key', found, remedy: REMEDIES[found] ?? CHECK_THE_PATH });
   const read = takeApart(found, readJson(file, content));
+  if (found !== undefined) refuseFurtherFields(file, read.key);
   const { address, pub_key, priv_key } = checkFields(file, gnoKey.safeParse(read.key).data ?? read.key, keySchema);
   if (priv_key.type !== ED25519)
     throw new Problem('KEY_TYPE_UNSUPPORTED', `this key is ${priv_key.type}`, { place: file });
@@ -106,12 +109,28 @@ function cometKey(file: string, content: Buffer): ValidatorKey {
   const stored = { publicKey: Buffer.from(pub_key.value, 'base64'), inPrivateKey: secret.subarray(32) };
   const own = addressOf(publicKey);
   const agrees =
-    stored.publicKey.equals(publicKey) && stored.inPrivateKey.equals(publicKey) && address.toUpperCase() === own;
+    stored.publicKey.equals(publicKey) &&
+    stored.inPrivateKey.equals(publicKey) &&
+    (address?.toUpperCase() ?? own) === own;
   secret.fill(0);
   if (!agrees) {
     half.fill(0);
-    const problem = `the private key belongs to address ${own}, but the file says ${address} or another public key; is it damaged?`;
+    const problem = `the private key belongs to address ${own}, but the file ${address === undefined ? 'has' : `says ${address} or`} another public key; is it damaged?`;
     throw mismatch(file, problem);
   }
   return { half, address: own, sealedSeed };
+}
+
+/** Some chains keep a second key in this file. An operator who only deleted it here would lose it after the move. */
+function refuseFurtherFields(file: string, key: unknown): void {
+  const further = Object.keys(z.looseObject({}).safeParse(key).data ?? {}).filter(
+    (name) => !Object.hasOwn(keySchema.shape, name),
+  );
+  if (further.length === 0) return;
+  // Any other name may be a secret that has slipped.
+  const names = further.slice(0, NAMED_MAX).map((name) => (/^[a-z_]{1,24}$/i.test(name) ? name : '…'));
+  throw malformed(
+    file,
+    `it has further fields (${names.join(', ')}), which the cluster does not keep, and which may hold a second secret; back those up for good, and give a copy that has only address, pub_key and priv_key`,
+  );
 }

@@ -515,11 +515,19 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
       'priv_key: expected no fields but type, value, found others',
     ],
     [{ address: [SECRET] }, 'address: expected a text of 0 to 100 characters, found a list'],
-    [{ [SECRET]: 1 }, 'expected no fields but address, pub_key, priv_key, found others'],
+    [
+      { bls_priv_key: SECRET, [SECRET]: 1 },
+      'it has further fields (bls_priv_key, …), which the cluster does not keep, and which may hold a second secret; back those up for good, and give a copy that has only address, pub_key and priv_key',
+    ],
   ])('are refused with %j in a key, and the error repeats nothing of the file', async (change, problem) => {
     const file = await write({ ...vectors.ed25519.priv_validator_key_json, ...change });
     const error = await importValidatorKey(file).catch((caught: unknown) => caught);
     expect(String(error)).toBe(`Problem: KEY_FILE_MALFORMED: ${file}: ${problem}`);
+  });
+
+  it('need no address, which follows from the key', async () => {
+    const { address, ...rest } = vectors.ed25519.priv_validator_key_json;
+    expect(await importValidatorKey(await write(rest))).toMatchObject({ address });
   });
 
   it('are refused with any bit flipped, or give the same key', async () => {
