@@ -22,7 +22,7 @@ export const probeSchema = z.object({
     .object({
       systemd: z.int(),
       cpu: word,
-      megabytes: z.int(),
+      megabytes: z.int().nullable(),
       lacks: z.array(word).max(16),
       fetches: z.boolean(),
       credential: z.enum(['opens', 'no-tpm', 'tpm-unused', 'pcr7', 'only-in-use', 'lost', 'other']),
@@ -64,7 +64,7 @@ export function hostsOf(
     .map((entry) => new Host(entry, context.connect(entry, wanted)));
 }
 
-export const LATE = 'it answers much later than the others, and this command does not need it';
+export const LATE = 'it is slow or down, and this command does not need it';
 
 /** Stopped homes can be paused too. But they may be out of date, so a slow machine gets more time to say so. */
 const UNREADY_PATIENCE_MS = 10_000;

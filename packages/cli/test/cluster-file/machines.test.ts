@@ -1,6 +1,7 @@
 // What is checked of a machine, and what a login may be like. `npm run test:apply` has the real ones.
 
 import { expect, it } from 'vitest';
+import { clusterSchema } from '../../src/cluster-file/file/schema.js';
 import { failureOf, machineProblem } from '../../src/cluster-file/machines/failure.js';
 import { Host } from '../../src/cluster-file/machines/host.js';
 import { commandLine, connect } from '../../src/cluster-file/machines/machine.js';
@@ -23,6 +24,7 @@ it.each<[Partial<Fitness>, string]>([
   [{ systemd: 0 }, 'runs none'],
   [{ cpu: 'aarch64' }, 'cannot run quorumsign-1.0.0-linux-x64'],
   [{ megabytes: 199 }, '199 MB free'],
+  [{ megabytes: null }, 'cannot tell its free space'],
   [{ lacks: ['tar'] }, 'lacks tar'],
   [{ fetches: false }, 'keys.passphraseCommand'],
 ])('the plan for a new machine with %j says: %s', (more, words) => {
@@ -102,4 +104,16 @@ it.each([
   );
   const { seen, away } = await observe(hosts, WANTED, { run: 'test', readsFitness: false, patienceMs: 0 });
   expect([seen.length, away]).toEqual([2, [{ name: 'gamma', reason }]]);
+});
+
+it('too many cosigners are told the limit, and not to raise the threshold', () => {
+  const cosigners = Array.from({ length: 150 }, (_, at) => ({ name: `n${at}`, address: `n${at}:1`, ssh: `n${at}` }));
+  const { error } = clusterSchema.safeParse({
+    cluster: 'c',
+    threshold: 2,
+    cosigners,
+    chains: [{ chainId: 'c', nodes: [] }],
+  });
+  expect(error?.message).toContain('at most 15 cosigners');
+  expect(error?.message).not.toContain('threshold');
 });

@@ -3,6 +3,7 @@
 import {
   asHttp,
   CHAINS_MAX,
+  COSIGNERS_MAX,
   chainIdText,
   configSchema,
   cosignerName,
@@ -91,7 +92,10 @@ const fields = z.strictObject({
   sshConfig: argument.optional().describe('A file in place of your own configuration of ssh'),
   offline: argument.optional().describe('The directory with the CA and the backup keys; default offline'),
   backups: argument.optional().describe('The directory for the fetched backups; default backups'),
-  cosigners: z.array(cosigner).min(2, 'give at least 2 cosigners'),
+  cosigners: z
+    .array(cosigner)
+    .min(2, 'give at least 2 cosigners')
+    .max(COSIGNERS_MAX, { error: `a cluster has at most ${COSIGNERS_MAX} cosigners`, abort: true }),
   chains: z
     .array(chain.extend({ keyFile: argument.optional().describe('An existing key, which is split on this computer') }))
     .min(1, 'give at least one chain')

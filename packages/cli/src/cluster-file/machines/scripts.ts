@@ -24,11 +24,12 @@ export const SCRIPTS = {
     if [ -n "$2" ]; then
       systemd=0
       [ ! -d /run/systemd/system ] || systemd=$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')
+      free=$(df -B1M --output=avail /opt | tr -dc 0-9)
       lacks=
-      for each in tar gzip useradd runuser systemd-creds; do command -v $each >/dev/null || lacks="$lacks,\\"$each\\""; done
+      for each in tar gzip useradd runuser ldconfig systemd-creds; do command -v $each >/dev/null || lacks="$lacks,\\"$each\\""; done
       ldconfig -p | grep -q libatomic.so.1 || lacks="$lacks,\\"libatomic\\""
-      printf ',"fitness":{"systemd":%d,"cpu":"%s","megabytes":%d,"lacks":[%s],"fetches":%s,"credential":"%s"}' \\
-        "$systemd" "$(uname -m)" "$(df -m --output=avail /opt | tr -dc 0-9)" "\${lacks#,}" \\
+      printf ',"fitness":{"systemd":%d,"cpu":"%s","megabytes":%s,"lacks":[%s],"fetches":%s,"credential":"%s"}' \\
+        "$systemd" "$(uname -m)" "\${free:-null}" "\${lacks#,}" \\
         "$(is test -x "\${3:-/bin/sh}")" "$(credential)"
     fi
     echo '}'`,

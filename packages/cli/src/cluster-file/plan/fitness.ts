@@ -33,7 +33,9 @@ export function* installProblems(
   if (missing.length > 0) yield `${name} lacks ${missing.join(', ')}. Install that there`;
   if (!release.name.endsWith(`-${CPUS[cpu]}`))
     yield `${name} has the CPU ${cpu}, which cannot run ${release.name}. Give its entry a release of its own`;
-  if (megabytes < FREE_MB_MIN) yield `${name} has ${megabytes} MB free in /opt, and a release needs ${FREE_MB_MIN}`;
+  if (megabytes === null) yield `${name} cannot tell its free space. See why df -B1M /opt fails there`;
+  else if (megabytes < FREE_MB_MIN)
+    yield `${name} has ${megabytes} MB free in /opt, and a release needs ${FREE_MB_MIN}`;
 }
 
 /** @returns undefined unless its credential keeps the cosigner from starting */

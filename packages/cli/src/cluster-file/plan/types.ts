@@ -14,7 +14,8 @@ export interface Fitness {
   /** As `uname -m` prints it. */
   readonly cpu: string;
   /** Free in /opt. */
-  readonly megabytes: number;
+  /** Null if `df` has failed. */
+  readonly megabytes: number | null;
   /** Programs that the scripts use. */
   readonly lacks: readonly string[];
   /** False if the file has a `keys.passphraseCommand` whose program is not there. */
