@@ -179,9 +179,11 @@ it('explain does not call a former member silent', async () => {
   };
   const later = [entry(60, signed())];
   expect(await ofGamma(later)).toBe('');
-  expect(await ofGamma([entry(-60, signed())])).toMatch(/^gamma is no longer a member: it left only later.*missing/);
-  for (const undated of [[], [entry(60, refused())]])
-    expect(await ofGamma(undated)).toContain('only if the height is from before it left (2026-01-01T12:00');
+  // A refresh since gamma left has begun this epoch too.
+  for (const undated of [[], [entry(-60, signed())], [entry(60, refused())]])
+    expect(await ofGamma(undated)).toContain(
+      'only if the height is from before it left (2026-01-01T12:00:00.000Z or earlier)',
+    );
   expect(await ofGamma(later, { begunMs: 0 })).toContain('only if the height is from before it left. ');
   for (const epoch of [{ members: named('gamma') }, { members: [] }, { change: { parties: named('gamma') } }])
     expect(await ofGamma(later, epoch)).toBe('gamma told nothing: UNANSWERED');

@@ -122,7 +122,7 @@ export async function askForHeight(
     const reports = [{ cosigner: own.name, ...found }, ...answers.map(reportOf)];
     const absent = answers.flatMap(({ name, answer }) => (answer === undefined ? name : []));
     const epoch = absent.length === 0 ? undefined : cosigner.epochStatus?.();
-    return epoch === undefined ? reports : excuseFormerMembers(reports, absent, epoch, height);
+    return epoch === undefined ? reports : excuseFormerMembers(reports, absent, epoch);
   };
   const reports = await ask(undefined);
   const entries = reports.flatMap((each) => each.entries);
@@ -137,12 +137,11 @@ function excuseFormerMembers(
   reports: readonly HeightReport[],
   absent: readonly string[],
   { members, change, begunMs }: EpochedStatus,
-  height: string,
 ): HeightReport[] {
   // In no epoch, this cosigner does not know who is a member.
   if (members.length === 0) return [...reports];
   const expected = [...members, ...(change?.parties ?? [])].map(({ name }) => name);
-  const problem = gapOfFormerMember(reports, height, begunMs);
+  const problem = gapOfFormerMember(reports, begunMs);
   return reports.flatMap((report) => {
     if (!absent.includes(report.cosigner) || expected.includes(report.cosigner)) return report;
     return problem === undefined ? [] : { ...report, former: true, problem };
@@ -150,18 +149,16 @@ function excuseFormerMembers(
 }
 
 /**
- * @param leftMs - when the epoch without it began; 0: not known
+ * @param leftMs - when this epoch began, which may be long after it left; 0: not known
  * @returns undefined if the height came after it had left
  */
-function gapOfFormerMember(reports: readonly HeightReport[], height: string, leftMs: number): string | undefined {
+function gapOfFormerMember(reports: readonly HeightReport[], leftMs: number): string | undefined {
   const missing = 'any requests that it took for this height are missing here';
   const requests = reports.flatMap(({ entries }) => entries).flatMap((entry) => (isRequest(entry) ? entry : []));
-  if (requests.some((each) => each.height === height && Date.parse(each.at) < leftMs))
-    return `it left only later, so ${missing}`;
   const isLater = leftMs > 0 && requests.every(({ at, ms }) => Date.parse(at) - ms > leftMs + BEFORE_MS);
   // A refusal does not date a height: a node that lags asks for old ones.
   if (isLater && requests.some(({ kind }) => kind !== 'refused')) return undefined;
-  const when = leftMs === 0 ? '' : ` (${new Date(leftMs).toISOString()})`;
+  const when = leftMs === 0 ? '' : ` (${new Date(leftMs).toISOString()} or earlier)`;
   return `that matters only if the height is from before it left${when}. Then ${missing}`;
 }
 
