@@ -239,9 +239,11 @@ function addressOf({ node }: Running): string {
   return node.kind === 'listen' ? node.server.status().address : node.dialer.status().address;
 }
 
-function statusOf({ node }: Running): EndpointStatus {
+function statusOf({ entry, node }: Running): EndpointStatus {
   if (node.kind === 'dial') {
-    const { address, connected, inUseForMs, failures, lastFailure, relay } = node.dialer.status();
+    const { address, connected, inUseForMs, failures, lastFailure, relay: said } = node.dialer.status();
+    // A relay that has been down since this cosigner's start has never said what it is.
+    const relay = said ?? (entry.kind === 'dial' && entry.isRelay && !connected ? 'away' : undefined);
     if (relay !== undefined) {
       const standby = relay === 'spare' || relay === 'other-signer';
       return { address, connected: relay === 'asked', standby, relay, failures, lastFailure };

@@ -7,6 +7,7 @@ import type { SignerBackend } from '@quorumsign/privval';
 import { TestNode } from '@quorumsign/privval/test-node';
 import { floorMark } from '@quorumsign/sign-state';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { nodeEndpoint } from '../../../home/src/config/node-entry.js';
 import type { CosignerConfig } from '../../src/cosigner/config.js';
 import { NodeEndpoints } from '../../src/cosigner/node-endpoints.js';
 import { chainChanges, reloadProblems } from '../../src/cosigner/reload.js';
@@ -213,3 +214,15 @@ describe('a reload', () => {
 function statusOf(endpoints: NodeEndpoints, chainId: string) {
   return endpoints.statusByChain().get(chainId) ?? [];
 }
+
+it('a relay that has been down since the start is known as a relay', async () => {
+  const made = endpoints();
+  const nodes = [{ kind: 'dial' as const, address: 'unix:///nowhere/a', relay: 'sentry' }, dial('unix:///nowhere/b')];
+  await made.set([
+    chain(
+      'c',
+      nodes.map((node) => nodeEndpoint('/', node)),
+    ),
+  ]);
+  expect(statusOf(made, 'c').map(({ relay }) => relay)).toEqual(['away', undefined]);
+});

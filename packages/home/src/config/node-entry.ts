@@ -70,7 +70,7 @@ export function parseGrpcListen(text: string): { readonly host: string; readonly
 
 const addressText = text(nodeAddressProblem);
 const listenText = text(grpcListenProblem);
-/** By this, `cluster apply` knows the entry that it has made for a relay. The cosigner does not use it. */
+/** By this, `cluster apply` knows the entry that it has made for a relay. And the cosigner knows what it dials. */
 const relayName = z.string().regex(/^[\w.-]{1,63}$/, "expected the relay's name in cluster.yaml");
 const path = z.string().min(1, 'expected a path').max(PATH_CHARACTERS_MAX);
 const names = z.array(text(subjectAltNameProblem)).max(ALLOWED_MAX).default([]);
@@ -174,7 +174,11 @@ function words(names: readonly string[]): string {
 
 /** How a node and this cosigner connect: one of them dials the other. */
 export type NodeEndpoint =
-  | { readonly kind: 'dial' /** In a form that `parseNodeAddress` accepts. */; readonly address: string }
+  | {
+      readonly kind: 'dial' /** In a form that `parseNodeAddress` accepts. */;
+      readonly address: string;
+      readonly isRelay?: true;
+    }
   | {
       readonly kind: 'listen';
       /** `grpc://host:port` */
@@ -188,7 +192,7 @@ export type NodeEndpoint =
  * home become absolute.
  */
 export function nodeEndpoint(home: string, node: NodeConfig): NodeEndpoint {
-  if (node.kind === 'dial') return { kind: 'dial', address: node.address };
+  if (node.kind === 'dial') return { kind: 'dial', address: node.address, ...(node.relay && { isRelay: true }) };
   const { listen, tls } = node;
   if (tls.mode === 'none') return { kind: 'listen', listen, tls };
   const certificateFile = resolve(home, tls.certificate);
