@@ -5,7 +5,7 @@
 import { createMetrics } from '@quorumsign/daemon/status';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { ACTIVE, createJudge } from '../support/judged-status.mjs';
-import { RULES, SCRAPE_SECONDS } from './prometheus.mjs';
+import { RULES, SCRAPE_SECONDS, seriesOf } from './prometheus.mjs';
 
 const NAMES = ['alpha', 'beta', 'gamma'];
 const FIRST_HEIGHT = 1000;
@@ -80,6 +80,7 @@ const INCIDENTS = [
     [],
     'ProposalsLost',
   ],
+  ['a cosigner that stays away pages', [{ away: 'gamma', seconds: 960 }], ['NoSpare']],
   ['too little stake only warns', [outside('inactive')], [], 'NotInActiveSet'],
   ['leaving the set for a reason that is not known pages', [outside('unknown')], ['NoVotes not-asked']],
 ];
@@ -141,7 +142,7 @@ function play(phases) {
           halt: phase.halt && { height, ...phase.halt },
         },
       };
-      moments.push({ chain, ready: cause !== 'no-quorum' });
+      moments.push({ chain, ready: cause !== 'no-quorum', away: phase.away });
     }
   return moments;
 }
@@ -154,23 +155,13 @@ async function scrape(cosigner, moments) {
     fleetStatus(1, { cosigner }),
   ];
   const scrapes = [];
-  for (const [second, { chain, ready }] of moments.entries()) {
+  for (const [second, { chain, ready, away }] of moments.entries()) {
     if (!ready) metrics.failed(chain);
     if (second % 5 !== 0) continue;
-    const peers = base.peers.map((peer) => ({ ...peer, connected: ready }));
+    const peers = base.peers.map((peer) => ({ ...peer, connected: ready && peer.name !== away }));
     const status = judge({ ...base, ready, peers, chains: [chain] }, { nowMs: 1000 * second });
     if (second % SCRAPE_SECONDS !== 5 * NAMES.indexOf(cosigner)) continue;
-    const lines = [
-      ...(await metrics.render(status)).matchAll(/^(quorumsign_(?!sign_latency)\w+)(?:\{(.*)\})? (\S+)$/gm),
-    ];
-    scrapes.push(
-      new Map(
-        lines.map(([, name, labels = '', value]) => [`${name}{job="q",instance="${cosigner}",${labels}}`, value]),
-      ),
-    );
+    scrapes.push(await metrics.render(status));
   }
-  return [...new Set(scrapes.flatMap((each) => [...each.keys()]))].map((series) => ({
-    series,
-    values: scrapes.map((each) => each.get(series) ?? 'stale').join(' '),
-  }));
+  return seriesOf(scrapes, `job="q",instance="${cosigner}"`);
 }

@@ -1,5 +1,5 @@
 // Checks the alerts with Prometheus, from Debian: `npm run test:monitoring`. First promtool gives
-// each rule series that are written for it, and plays whole incidents. Then a real Prometheus
+// each rule series that are written for it, and plays whole incidents, and random outages from `--seeds N`. Then a real Prometheus
 // scrapes real cosigners.
 
 import { writeFileSync } from 'node:fs';
@@ -7,12 +7,14 @@ import { join } from 'node:path';
 import { fromDebian, installOnce } from '../support/programs.mjs';
 import { checkNone, checkProgram, skipAllIf, suite, temporaryDirectory, test } from '../support/suite.mjs';
 import { incidentCases } from './incidents.mjs';
+import { patternCases } from './patterns.mjs';
 import { RULES } from './prometheus.mjs';
 import { runScenarios } from './scenarios.mjs';
 
-const PARTS = { promtool, 'real cosigners': scrape };
+const SEEDS_AT_ONCE = 200;
+const PARTS = { promtool, patterns, 'real cosigners': scrape };
 
-const { chosen } = suite({ parts: Object.keys(PARTS) });
+const { chosen, flags } = suite({ parts: Object.keys(PARTS), flags: { seeds: 40 } });
 const { folder, reason } = installOnce('prometheus', (made) => fromDebian(made, 'prometheus'));
 await skipAllIf('monitoring', reason);
 for (const name of chosen) await test(name, PARTS[name]);
@@ -24,6 +26,19 @@ async function promtool() {
   writeFileSync(incidents, await incidentCases());
   await checkProgram('the rules are valid', [program, 'check', 'rules', RULES]);
   await checkProgram('each case raises its alerts', [program, 'test', 'rules', ...cases, incidents]);
+}
+
+async function patterns() {
+  const file = join(temporaryDirectory('patterns'), 'patterns.test.json');
+  for (let seed = 1; seed <= flags.seeds; seed += SEEDS_AT_ONCE) {
+    writeFileSync(file, await patternCases(seed, Math.min(SEEDS_AT_ONCE, flags.seeds - seed + 1)));
+    await checkProgram(`misses that add up raise an alert, from seed ${seed}`, [
+      `${folder}/usr/bin/promtool`,
+      'test',
+      'rules',
+      file,
+    ]);
+  }
 }
 
 async function scrape() {

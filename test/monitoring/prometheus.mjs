@@ -110,3 +110,18 @@ export class Prometheus {
     renameSync(join(this.#directory, 'next'), join(this.#directory, 'targets.json'));
   }
 }
+
+/**
+ * @param {(string | undefined)[]} scrapes - the answers of one cosigner, undefined while it is down
+ * @returns the input series for promtool
+ */
+export function seriesOf(scrapes, target) {
+  const samples = scrapes.map((text = '') => {
+    const lines = text.matchAll(/^(quorumsign_(?!sign_latency)\w+)(?:\{(.*)\})? (\S+)$/gm);
+    return new Map(lines.map(([, name, labels = '', value]) => [`${name}{${target},${labels}}`, value]));
+  });
+  return [...new Set(samples.flatMap((each) => [...each.keys()]))].map((series) => ({
+    series,
+    values: samples.map((each) => each.get(series) ?? 'stale').join(' '),
+  }));
+}

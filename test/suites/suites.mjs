@@ -90,7 +90,12 @@ export const SUITES = [
     shows: 'Redis and Valkey fail over under load',
     long: [1800, 'npm run test:redis-failovers'],
   },
-  { name: 'monitoring', shows: 'a real Prometheus raises the alerts', both: [600, 'npm run test:monitoring'] },
+  {
+    name: 'monitoring',
+    shows: 'a real Prometheus raises the alerts',
+    short: [600, 'npm run test:monitoring'],
+    long: [1800, 'npm run test:monitoring -- --seeds 1000'],
+  },
   {
     name: 'sdk',
     shows: 'jail, upgrades, a rotation and a tombstone on a Cosmos SDK chain, and the alerts for each',

@@ -57,7 +57,7 @@ const SERVICES = {
     },
   },
   discord: {
-    path: `/api/webhooks/1/${SECRET}`,
+    path: `/api/v10/webhooks/1/${SECRET}`,
     rate: [5, 2000],
     read({ content, allowed_mentions, flags = 0 }) {
       hasLength(content, 2000);
@@ -96,7 +96,7 @@ export class MockReceivers {
   /** Saves the secrets below `directory` as Notepad would. @returns the setting `notify` */
   save(directory) {
     mkdirSync(join(directory, 'secrets'), { recursive: true });
-    const file = (service, secret = this.url + SERVICES[service].path) => {
+    const file = (service, secret = this.url + SERVICES[service].path.replace('/v10', '')) => {
       writeFileSync(join(directory, 'secrets', service), `\ufeff${secret}\r\n`);
       return `secrets/${service}`;
     };

@@ -50,7 +50,7 @@ async function watching(checks?: HealthWatchDeps['checks'], chain = PLAIN) {
   const context = { now: () => new Date(nowMs), every, environment: {} };
   const watch = new HealthWatch(await loadConfig(home), { home, logger: { info: log, warn: log }, context, checks });
   const chains = [{ chainId: 'one', heightAlarm: { sign: 'pace' as const, height: 5000n, nodes: new Map() } }];
-  const status = () => watch.judge(statusOf('alpha', chain), [], { chains });
+  const status = () => watch.judge({ ...statusOf('alpha', chain), peers: [] }, [], { chains });
   /** Lets minutes pass until the expectation holds. */
   const until = (holds: () => void) =>
     vi.waitFor(
@@ -141,13 +141,18 @@ it('a check that throws or hangs stops no other', async () => {
 });
 
 it('two nodes that differ in a digit are two findings', async () => {
-  const nodes = ['tcp://10.0.1.9:1', 'tcp://10.0.2.9:1'].map((address) => ({ address, connected: true }));
+  const nodes = ['tcp://10.0.1.9:1', 'tcp://10.0.2.9:1'].map((address) => ({
+    address,
+    connected: true,
+    standby: false,
+  }));
+  const progress = { quietMs: 0, signed: { ageMs: 0, node: '' }, gapMs: null, unsigned: null };
   const { watch, until, logged } = await watching(
     { home: [], running: RUNNING_CHECKS.filter(({ code }) => code === 'node-silent') },
-    { ...PLAIN, nodes },
+    { ...PLAIN, nodes, progress },
   );
   for (const { address } of nodes) {
-    watch.asked('one', address, 90n);
+    watch.asked('one', address);
     await until(() => expect(logged.join()).toContain(address));
   }
   expect(logged).toHaveLength(2);

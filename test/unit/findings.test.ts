@@ -85,8 +85,56 @@ describe('the miss rate', () => {
     },
   );
 
-  it('a restart after a move does not bring its misses back', () => {
-    expect(shown(withChains(watching(`S${gap.toUpperCase()}s`).chain())).codes).toEqual([]);
+  it('the misses before a start count only if no other cosigner has watched them', () => {
+    const restarted = withChains(watching(`S${gap.toUpperCase()}s`).chain());
+    expect(shown(restarted, { others: agreeing(withChains(watching(`s${gap}s`).chain())) }).codes).toEqual([]);
+    expect(shown(restarted).codes).toEqual(['miss-rate']);
+  });
+
+  it.each([
+    [30, ['miss-rate']],
+    [45, []],
+  ])('an outage that was shown for %i s leaves %j', (seconds, left) => {
+    const judge = createJudge();
+    for (const nowMs of [0, 1000 * seconds]) judge(withChains(watching(`s${gap}`).chain(NODE_DOWN)), { nowMs });
+    expect(codesOf(judge(withChains(watching(`s${gap}s`).chain()), { nowMs: 60_000 }))).toEqual(left);
+  });
+});
+
+describe('a cluster without a spare', () => {
+  const without = (...away: string[]) => ({
+    ...withChains(PLAIN),
+    peers: ['beta', 'gamma'].map((name) => ({ name, connected: !away.includes(name), rttMs: 1 })),
+  });
+  const foundAfter = (minutes: number, status: StatusJson, others = agreeing(status)) => {
+    const judge = createJudge();
+    judge(status, { others });
+    return judge(status, { others, nowMs: 60_000 * minutes }).findings.filter(({ code }) => code === 'no-spare');
+  };
+
+  it('wakes someone after 15 minutes', () => {
+    expect(foundAfter(14, without('gamma'))).toEqual([]);
+    expect(foundAfter(15, without('gamma'))).toMatchObject([
+      { severity: 'critical', cause: expect.stringContaining('without gamma') },
+    ]);
+  });
+
+  it('is none whose members are all there, or enough of them, or one that only this cosigner lacks', () => {
+    expect(foundAfter(60, { ...without(), threshold: 3 })).toEqual([]);
+    expect(foundAfter(60, { ...without('gamma'), threshold: 1 })).toEqual([]);
+    expect(foundAfter(60, without('gamma'), agreeing(without()))).toEqual([]);
+  });
+});
+
+describe('advice', () => {
+  it('a paused chain for which nobody votes may have left, so its node is named beside resume', () => {
+    const paused = { ...PLAIN, ...silent('refused'), pause: { cause: 'operator', text: '' } };
+    expect(shown(withChains(paused)).text).toMatch(/priv_validator_laddr.*quorumsign resume/s);
+  });
+
+  it('a node that leaves its relay unanswered may hang', () => {
+    const nodes = [{ address: 'tcp://relay:1', connected: false, standby: true, relay: 'other-signer' }];
+    expect(shown(withChains({ ...PLAIN, nodes })).text).toContain('it hangs, or uses another signer');
   });
 });
 

@@ -214,6 +214,13 @@ groups:
         annotations:
           summary: "A cosigner does not serve {{ $labels.chain }}: quorumsign status says which, and why"
           runbook: docs/problems.md#chainnotserved
+      ## Finding: no-spare
+      - alert: QuorumsignNoSpare
+        expr: group by (namespace, job) (quorumsign_finding{code="no-spare"})
+        labels: { severity: critical }
+        annotations:
+          summary: "The next failure of a cosigner stops the cluster. quorumsign status says which is missing"
+          runbook: docs/problems.md#nospare
       ## Finding: cosigner-refused
       - alert: QuorumsignCosignerRefused
         expr: max by (namespace, job, peer) (max_over_time(quorumsign_peer_fenced{}[5m])) == 1
@@ -230,6 +237,14 @@ groups:
           summary: "{{ $labels.culprit }} sent a wrong share of a signature. Look whether somebody else controls it"
           runbook: docs/problems.md#badshares
 
+      # `MissRate` needs half an hour of counters, which have nothing of the time when no cosigner ran.
+      ## Finding: miss-rate
+      - alert: QuorumsignMissesAddUp
+        expr: group by (chain, validator) (last_over_time(quorumsign_finding{code="miss-rate"}[2m]))
+        labels: { severity: warning, priority: *priority }
+        annotations:
+          summary: "Ten or more recent blocks of {{ $labels.chain }} lack the validator's vote: quorumsign status names the heights"
+          runbook: docs/problems.md#missrate
       ## Finding: upgrade-planned
       - alert: QuorumsignUpgradePlanned
         expr: group by (chain, validator) (quorumsign_finding{code="upgrade-planned"})

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judged } from '../../../test/support/judged-status.mjs';
-import { Memory } from '../src/checks/running/memory.js';
+import { createJudge, judged } from '../../../test/support/judged-status.mjs';
 import { ThreadLoad } from '../src/health/thread-load.js';
 import type { Other } from '../src/peer-questions/others.js';
 import type { StatusJson } from '../src/status/status-schema.js';
@@ -68,19 +67,46 @@ describe('a warning', () => {
     nodes,
   });
 
-  it('names a node that asks for nothing while the chain goes on, and no standby', () => {
-    const nodes = [
-      { address: 'tcp://stuck', connected: true },
-      { address: 'tcp://elsewhere', connected: false },
-      { address: 'tcp://well', connected: true },
-    ];
-    const memory = new Memory();
-    for (const { address } of nodes) memory.asked('chain-1', address, address === 'tcp://well' ? 500n : 400n, 0);
-    const found = warned({ chains: [chain(nodes)] }, { memory, nowMs: 6 * MINUTE_MS });
-    expect(texts(found)).toBe(
-      'tcp://stuck has asked for nothing for 6 min, since height 400, and chain-1 is at 500. Look at its log',
-    );
-    expect(warned({ chains: [chain(nodes)] }, { memory, nowMs: 4 * MINUTE_MS })).toEqual([]);
+  describe('names a node that asks for nothing while others vote', () => {
+    const progress = { quietMs: 0, signed: { ageMs: 0, node: 'tcp://well' }, gapMs: null, unsigned: null };
+    const at = (node: object, more = {}) => ({
+      ...statusOf('alpha', PLAIN),
+      chains: [
+        {
+          ...chain([{ address: 'tcp://stuck', connected: false, standby: true, askedAgeMs: null, ...node }]),
+          progress,
+          ...more,
+        },
+      ],
+    });
+    const SERVED = { connected: true, standby: false };
+    /** The node is served at the start and at the end, and away in between. */
+    const saidAfter = (minutes: number, own: StatusJson, beta = at({})) => {
+      const judge = createJudge();
+      const others = (status: StatusJson) => [
+        { name: 'beta', status },
+        { name: 'gamma', status: at({}) },
+      ];
+      judge(own, { others: others(beta) });
+      judge(at({}), { others: others(at({})), nowMs: 1 });
+      return texts(judge(own, { others: others(beta), nowMs: minutes * MINUTE_MS }).warnings);
+    };
+
+    it('also if it has never asked, reconnects, or is served elsewhere', () => {
+      expect(saidAfter(6, at(SERVED))).toBe(
+        'tcp://stuck has asked for nothing for 6 min, and chain-1 is at 500. Look at its log',
+      );
+      expect(saidAfter(6, at({}), at(SERVED))).toContain('tcp://stuck');
+    });
+
+    it('but none that is new, has asked another cosigner, dials by itself, or whose chain stands', () => {
+      expect(saidAfter(4, at(SERVED))).toBe('');
+      expect(saidAfter(6, at(SERVED), at({ askedAgeMs: MINUTE_MS }))).toBe('');
+      expect(saidAfter(6, at({ ...SERVED, standby: undefined }))).toBe('');
+      const standing = { progress: { ...progress, signed: null } };
+      const judge = createJudge();
+      for (const nowMs of [0, 6 * MINUTE_MS]) expect(judge(at(SERVED, standing), { nowMs }).warnings).toEqual([]);
+    });
   });
 
   it('says that no nonces are prepared only while there is a leader', () => {

@@ -43,7 +43,7 @@ const chain = z.strictObject({
     .string()
     .refine(
       (text) => text.startsWith(TCP) && isLoopback(partsOf(text.slice(TCP.length))?.host ?? ''),
-      'expected tcp://127.0.0.1:PORT. The node must listen on loopback, because it takes any client as its signer',
+      'expected tcp://127.0.0.1:PORT. The node must listen on loopback, because it takes any client as its signer. For a container or a unix socket, see docs/nodes.md#a-node-in-a-container',
     ),
 });
 

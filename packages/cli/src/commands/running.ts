@@ -12,6 +12,10 @@ import { ask, DONE } from './ask-cosigner.js';
 const RELOAD_MS_MAX = 60_000;
 /** Two tries, and the wait between them. */
 const TEST_MS_MAX = 30_000;
+const AFTER_A_TEST: Readonly<Record<string, string>> = {
+  pagerduty: '. Resolve its alert when your phone has rung',
+  heartbeat: '. See at that service that the call has arrived, and that it alarms after 3 minutes without one',
+};
 
 export async function leaderShow(_input: object, options: GlobalOptions): Promise<CommandAnswer> {
   const { leader, term } = await ask(options, '/status', reportedSchema, { method: 'GET' });
@@ -53,7 +57,8 @@ export async function notifyTest(_input: object, options: GlobalOptions): Promis
   const { receivers } = await ask(options, '/notify/test', schema, { body: {}, timeoutMs: TEST_MS_MAX });
   const lines = receivers.map(({ receiver, delivered, problem }) => {
     if (!delivered) return `${receiver}: NOT DELIVERED: ${problem}`;
-    return `${receiver}: delivered${receiver === 'pagerduty' ? '. Resolve its alert when your phone has rung' : ''}`;
+    if (problem !== undefined) return `${receiver}: delivered, but ${problem}`;
+    return `${receiver}: delivered${AFTER_A_TEST[receiver] ?? ''}`;
   });
   const missed = receivers.flatMap(({ receiver, delivered }) => (delivered ? [] : receiver));
   return {

@@ -34,7 +34,7 @@ it('apply carries the tokens, a new one needs no restart, and none is in a log, 
   expect(tested.out).toMatch(/telegram: delivered\nslack: NOT DELIVERED: .*404.*webhook: NOT DELIVERED: no such file/s);
   const ofAlpha = () => lab.cluster.must('alpha', 'status', '-o', 'json');
   const findings = async () => JSON.stringify(JSON.parse(await ofAlpha()).findings);
-  await expect.poll(findings, { timeout: 60_000, interval: 300 }).toContain('beta cannot use notify.slack');
+  await expect.poll(findings, { timeout: 60_000, interval: 300 }).toContain('beta has trouble with notify.slack');
   shown.push(tested, await ofAlpha());
 
   lab.file.notify = {};

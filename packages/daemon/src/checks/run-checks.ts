@@ -5,6 +5,7 @@ import { findingText, hiderAmong } from '../status/findings.js';
 import type { Finding, WarningJson } from '../status/status-schema.js';
 import { type Check, type Found, failure, findingOf, type HomeCheck, type RunningCheck } from './check.js';
 import type { HomeFacts } from './home/facts.js';
+import { excuseToldMisses } from './running/blocks.js';
 import type { RunningFacts } from './running/facts.js';
 import { CHECK_FAILED, HOME_CHECKS, RUNNING_CHECKS } from './table.js';
 
@@ -58,9 +59,9 @@ export function checkRunning(
     }
   });
   const hiderOf = hiderAmong(found);
-  return [...found, ...ofHome]
-    .map((finding) => ({ hiddenBy: hiderOf(finding)?.code, ...finding }))
-    .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+  const findings = [...found, ...ofHome].map((finding) => ({ hiddenBy: hiderOf(finding)?.code, ...finding }));
+  excuseToldMisses(findings, facts);
+  return findings.sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 }
 
 /** The `warnings` of a status. Scripts know nothing of hiding, so they get all. */

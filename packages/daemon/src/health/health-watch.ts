@@ -63,18 +63,19 @@ export class HealthWatch {
     this.#look();
   }
 
-  /** Records that a node has requested a signature at a height. */
-  asked(chainId: string, node: string, height: bigint): void {
-    this.#memory.asked(chainId, node, height, this.#deps.context.now().getTime());
+  /** Records that a node has requested a signature. */
+  asked(chainId: string, node: string): void {
+    this.#memory.asked(chainId, node, this.#deps.context.now().getTime());
   }
 
   /** The same status with its findings and warnings. */
   judge(status: StatusJson, others: readonly Other[], inside: Inside): StatusJson {
     const nowMs = this.#deps.context.now().getTime();
-    const facts = runningFacts({ own: status, others, inside, nowMs, memory: this.#memory });
+    const own = { ...status, chains: status.chains.map((chain) => this.#memory.withAskedAges(chain, nowMs)) };
+    const facts = runningFacts({ own, others, inside, nowMs, memory: this.#memory });
     const late = [...this.#begunMs].flatMap(([check, ms]) => (nowMs - ms < CHECK_INTERVAL_MS ? [] : unanswered(check)));
     const findings = checkRunning(facts, [...this.#ofHome.values(), late].flat(), this.#deps.checks?.running);
-    return { ...status, findings, warnings: warningsOf(findings) };
+    return { ...own, findings, warnings: warningsOf(findings) };
   }
 
   #look(): void {

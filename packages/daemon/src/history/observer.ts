@@ -14,7 +14,7 @@ const TIMED_OUT_MS = 2000;
 export function createObserver(
   metrics: Metrics,
   history: { add(event: HistoryEvent): void },
-  health: { asked(chainId: string, node: string, height: bigint): void },
+  health: { asked(chainId: string, node: string): void },
   silence: Pick<SilenceWatch, 'signed' | 'failed'>,
   requests?: Pick<RequestWatch, 'ended' | 'unanswerable'>,
 ): CosignerObserver {
@@ -25,7 +25,7 @@ export function createObserver(
   ): Omit<RequestEvent, 'kind'> | undefined => {
     const request = describe(observed);
     requests?.ended(observed, outcome, request?.step);
-    if (request !== undefined) health.asked(request.chain, request.node, BigInt(request.height));
+    if (request !== undefined) health.asked(request.chain, request.node);
     return request;
   };
   const unsigned = (

@@ -6,7 +6,7 @@
  */
 
 import type { Receiver } from '@quorumsign/home';
-import { FORMATS, type Message } from './formats.js';
+import type { Message } from './formats.js';
 import { type Due, Incidents, keyOf, type Moment, type Origin } from './incidents.js';
 import type { ReceiverReport } from './report.js';
 import { type Outcome, Sender, type SenderDeps } from './sender.js';
@@ -61,7 +61,7 @@ export class Channel {
     for (const name of this.#resting.keys()) if (all.every((each) => nameOf(each) !== name)) this.#resting.delete(name);
     const due = all.find((each) => moment.nowMs >= (this.#resting.get(nameOf(each))?.untilMs ?? 0));
     if (!this.#takesTurn(due && nameOf(due), others) || due === undefined) return;
-    const { result } = await this.#send(due.message);
+    const { result } = await this.sender.send(due.message);
     if (result === 'refused' || result === 'unanswered') {
       const forMs = Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, 4 * (this.#resting.get(nameOf(due))?.forMs ?? 0)));
       this.#resting.set(nameOf(due), { forMs, untilMs: clock.nowMs() + forMs });
@@ -77,20 +77,27 @@ export class Channel {
     const isDue =
       canSign && [this.report(), ...others].every(({ deliveredAgeMs = BEAT_MS }) => deliveredAgeMs >= BEAT_MS);
     if (!this.#takesTurn(isDue ? 'heartbeat' : undefined, others)) return;
-    const { result } = await this.sender.send({ url: this.receiver.secret });
+    const { result } = await this.sender.send(undefined);
     if (result === 'delivered') this.#deliveredMs = this.#deps.clock.nowMs();
   }
 
   async test(): Promise<Outcome> {
     const message: Message = {
-      ...{ key: keyOf(this.#origin.cluster, 'test'), state: 'test', severity: 'critical', wakes: true },
+      // PagerDuty would not ring while an earlier test with the same key is open.
+      ...{
+        key: keyOf(this.#origin, 'test', this.#deps.clock.nowMs()),
+        reminders: 0,
+        state: 'test',
+        severity: 'critical',
+        wakes: true,
+      },
       ...this.#origin,
       ...{ code: 'test', chainIds: [], cause: 'This is a test of quorumsign notify, and needs no action' },
     };
-    let outcome = await this.#send(message);
+    let outcome = await this.sender.send(message);
     if (outcome.result === 'limited' && this.sender.waitMs <= TEST_WAIT_MS_MAX) {
       await new Promise<void>((resolve) => this.#deps.clock.setTimer(this.sender.waitMs, resolve));
-      outcome = await this.#send(message);
+      outcome = await this.sender.send(message);
     }
     if (outcome.result === 'delivered') this.#resting.clear();
     return outcome;
@@ -111,12 +118,8 @@ export class Channel {
     this.#waiting = { name, sinceMs };
     return false;
   }
-
-  #send(message: Message): Promise<Outcome> {
-    return this.sender.send(FORMATS[this.receiver.service](message, this.receiver));
-  }
 }
 
 function nameOf({ message }: Due): string {
-  return `${message.key} ${message.state}`;
+  return `${message.key} ${message.reminders} ${message.state}`;
 }

@@ -6,6 +6,8 @@ import type { Receiver, Service } from '@quorumsign/home';
 export interface Message {
   /** The same for an incident and its end. */
   readonly key: string;
+  /** How often the incident was announced again. */
+  readonly reminders: number;
   readonly state: 'firing' | 'resolved' | 'test';
   readonly severity: 'critical' | 'warning';
   readonly wakes: boolean;
@@ -25,6 +27,8 @@ export interface Call {
   readonly body?: object;
 }
 
+type Calls = [Call, ...Call[]];
+
 const SUMMARY_LENGTH_MAX = 1024;
 const TELEGRAM_LENGTH_MAX = 4096;
 /** Slack advises this, and cuts at 40,000. The escaped text stays below that. */
@@ -35,21 +39,24 @@ const SUPPRESS_NOTIFICATIONS = 1 << 12;
 const FENCE = '```';
 const CHAINS_NAMED_MAX = 5;
 
-export const FORMATS: Readonly<Record<Service, (message: Message, receiver: Receiver) => Call>> = {
+/** The requests for one message, in their order. */
+export const FORMATS: Readonly<Record<Service, (message: Message, receiver: Receiver) => Calls>> = {
   pagerduty,
-  telegram,
-  slack,
-  discord,
-  webhook: (message, { secret }) => ({ url: secret, body: message }),
-  heartbeat: (_message, { secret }) => ({ url: secret }),
+  telegram: (message, receiver) => [telegram(message, receiver)],
+  slack: (message, receiver) => [slack(message, receiver)],
+  discord: (message, receiver) => [discord(message, receiver)],
+  webhook: (message, { secret }) => [{ url: secret, body: message }],
+  heartbeat: (_message, { secret }) => [{ url: secret }],
 };
 
-/** An alert event of PagerDuty's Events API v2. */
-function pagerduty(message: Message, { secret, api }: Receiver): Call {
-  const { key, state, wakes, cluster, cosigner, code, chainIds, detail, next } = message;
-  const url = `${api}/v2/enqueue`;
-  const event = { routing_key: secret, dedup_key: key };
-  if (state === 'resolved') return { url, body: { ...event, event_action: 'resolve' } };
+/** Alert events of PagerDuty's Events API v2. It rings only for a new key, so a reminder replaces the open alert. */
+function pagerduty(message: Message, { secret, api }: Receiver): Calls {
+  const { key, reminders, state, wakes, cluster, cosigner, code, chainIds, detail, next } = message;
+  const event = (action: string, number: number, more?: object): Call => ({
+    url: `${api}/v2/enqueue`,
+    body: { routing_key: secret, dedup_key: number === 0 ? key : `${key}-${number}`, event_action: action, ...more },
+  });
+  if (state === 'resolved') return [event('resolve', reminders)];
   const payload = {
     summary: cut(headlineOf(message), SUMMARY_LENGTH_MAX),
     source: cluster,
@@ -57,7 +64,7 @@ function pagerduty(message: Message, { secret, api }: Receiver): Call {
     class: code,
     custom_details: { detail, next, chainIds, cosigner },
   };
-  return { url, body: { ...event, event_action: 'trigger', payload } };
+  return [event('trigger', reminders, { payload }), ...(reminders > 0 ? [event('resolve', reminders - 1)] : [])];
 }
 
 /** `sendMessage` of Telegram's Bot API. */
@@ -84,6 +91,8 @@ function slack(message: Message, { secret }: Receiver): Call {
 /** "Execute Webhook" of Discord. */
 function discord(message: Message, { secret }: Receiver): Call {
   const url = new URL(secret);
+  // Without a version, Discord gives its waits in milliseconds.
+  url.pathname = url.pathname.replace(/^\/api\/(v\d+\/)?webhooks\//, '/api/v10/webhooks/');
   // Without it, Discord reports success for a message that it does not save.
   url.searchParams.set('wait', 'true');
   // Markdown cannot be turned off. A code block has none, and only backticks end it.

@@ -10,7 +10,7 @@ import { DialAgent } from '../chain-watch/rpc/dial-agent.js';
 import type { Call } from './formats.js';
 
 export const CALL_MS_MAX = 10_000;
-/** Only a refusal's body is of use, and that is short. */
+/** The bodies that are of use are short. */
 const BODY_LENGTH_MAX = 16_384;
 
 export type Answer =

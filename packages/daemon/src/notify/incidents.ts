@@ -15,6 +15,8 @@ const CALM_MS = 30_000;
 const REPEATS_MAX = 3;
 /** While its end waits, the operator sees a good status. So a fault that is back for this long wakes again. */
 const BACK_MS = 120_000;
+/** An open incident is announced again after this long. */
+const REMIND_MS = 86_400_000;
 /** So long an ended incident is remembered. */
 const REMEMBER_MS = 3_600_000;
 /** Slow chains show a common fault late. They are gathered for this long, and get one further message. */
@@ -88,7 +90,7 @@ export class Incidents {
     const seen = [...this.#sees, ...others.flatMap(({ sees }) => sees)];
     const ended = open.filter((known) => !this.#goesOn(known, seen, moment));
     return [
-      ...open.flatMap((known) => this.#comeback(known, moment)),
+      ...open.flatMap((known) => this.#reminder(known, moment)),
       ...this.#beginnings(open, moment),
       ...ended.map(({ incident }) => this.#end(incident, wallMs)),
     ];
@@ -110,18 +112,19 @@ export class Incidents {
     return chainIds.length > 0;
   }
 
-  #comeback(known: Known, { nowMs, wallMs, sightings }: Moment): Due | [] {
+  #reminder(known: Known, { nowMs, wallMs, sightings }: Moment): Due | [] {
     const { incident, learnedMs, hadMs = learnedMs } = known;
-    if (!incident.wakes || !incident.chainIds.some((id) => sightings.has(incident, id))) return [];
+    if (!incident.chainIds.some((id) => sightings.has(incident, id))) return [];
     if (nowMs - hadMs >= CALM_MS) known.backMs = nowMs;
     known.hadMs = nowMs;
-    const shown = sightings.shown.find(({ topic, wakes }) => wakes && topic === incident.topic);
-    if (shown === undefined || nowMs - (known.backMs ?? nowMs) < BACK_MS) return [];
+    const isBack = incident.wakes && nowMs - (known.backMs ?? nowMs) >= BACK_MS;
+    const shown = sightings.shown.find(
+      (each) => each.topic === incident.topic && urgencyOf(each) === urgencyOf(incident),
+    );
+    if (shown === undefined || (!isBack && wallMs - incident.atMs < REMIND_MS)) return [];
     const { cause, detail, next } = shown.finding;
-    return {
-      incident: { ...incident, atMs: Math.max(wallMs, incident.atMs + 1) },
-      message: { ...this.#messageOf(incident), cause, detail, next },
-    };
+    const again = { ...incident, atMs: Math.max(wallMs, incident.atMs + 1), reminders: incident.reminders + 1 };
+    return { incident: again, message: { ...this.#messageOf(again), cause, detail, next } };
   }
 
   #beginnings(open: readonly Known[], { sightings, nowMs, wallMs }: Moment): Due[] {
@@ -153,6 +156,7 @@ export class Incidents {
       ...{ key, topic, code, severity, wakes, chainIds },
       atMs: Math.max(wallMs, (before?.atMs ?? 0) + 1),
       isOver: false,
+      reminders: 0,
       repeats: before === undefined ? 0 : Math.min(REPEATS_MAX, before.repeats + 1),
       cause: cut(cause, CAUSE_LENGTH_MAX),
       onlySeenBy: cosigner,
@@ -167,8 +171,18 @@ export class Incidents {
     };
   }
 
-  #messageOf({ key, severity, wakes, code, chainIds, cause }: Incident): Message {
-    return { key, state: 'firing', severity, wakes, ...this.#origin, code, chainIds: chainIds.filter(Boolean), cause };
+  #messageOf({ key, reminders, severity, wakes, code, chainIds, cause }: Incident): Message {
+    return {
+      key,
+      reminders,
+      state: 'firing',
+      severity,
+      wakes,
+      ...this.#origin,
+      code,
+      chainIds: chainIds.filter(Boolean),
+      cause,
+    };
   }
 }
 

@@ -71,19 +71,25 @@ export class Notifier {
   }
 
   problems(): Unusable[] {
-    const failing = this.#usable().flatMap(({ receiver: { service }, sender: { problem } }) =>
-      problem === undefined ? [] : { service, problem },
-    );
+    const failing = this.#usable().flatMap(({ receiver: { service }, sender }) => {
+      const problem = sender.problem ?? sender.outdated;
+      return problem === undefined ? [] : { service, problem };
+    });
     return [...this.#unusable, ...failing];
   }
 
   async test(): Promise<TestResult[]> {
     const tests = this.#usable().map(async (channel) => {
       const { problem } = await channel.test();
-      return { service: channel.receiver.service, problem };
+      const problems = [problem, channel.sender.outdated].filter((each) => each !== undefined);
+      return {
+        receiver: channel.receiver.service,
+        delivered: problem === undefined,
+        problem: problems.join('; ') || undefined,
+      };
     });
-    const all = [...(await Promise.all(tests)), ...this.#unusable];
-    return all.map(({ service, problem }) => ({ receiver: service, delivered: problem === undefined, problem }));
+    const untried = this.#unusable.map(({ service, problem }) => ({ receiver: service, delivered: false, problem }));
+    return [...(await Promise.all(tests)), ...untried];
   }
 
   /** With every receiver broken, a missing heartbeat is the only way left to say so. */

@@ -20,6 +20,8 @@ const incident = z.object({
   isOver: z.boolean(),
   /** How often it has come back soon after its end. */
   repeats: z.int().min(0),
+  /** How often it was announced again while it was open. */
+  reminders: z.int().min(0).default(0),
   topic: text,
   code: text,
   severity: z.enum(['critical', 'warning']),

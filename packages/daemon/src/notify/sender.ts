@@ -7,7 +7,7 @@
 import type { Clock, Logger } from '@quorumsign/base';
 import type { Receiver } from '@quorumsign/home';
 import { z } from 'zod';
-import type { Call } from './formats.js';
+import { FORMATS, type Message } from './formats.js';
 import type { Answer, Http } from './http.js';
 
 /** The strictest limit is Telegram's: 20 messages a minute to a group. */
@@ -18,11 +18,16 @@ const LIMIT_MS_MAX = 3_600_000;
 /** So many failures in a row are a finding. */
 const FAILURES_MAX = 3;
 
-/** Discord's, and Telegram's. */
-const limitSchema = z.object({
+/** What Discord and Telegram add to a refusal. These are numbers, so they cannot repeat a token. */
+const refusalSchema = z.object({
   retry_after: z.number().optional(),
-  parameters: z.object({ retry_after: z.number() }).optional(),
+  parameters: z.object({ retry_after: z.number().optional(), migrate_to_chat_id: z.int().optional() }).optional(),
 });
+/** The hosted Healthchecks answers 200 for every well-formed id. Only the text says whether it has counted the call. */
+const HEARTBEAT_TEXTS: ReadonlyMap<string, Outcome> = new Map([
+  ['OK (not found)', { result: 'refused', problem: 'it knows no such check. Check its URL' }],
+  ['OK (rate limited)', { result: 'limited', problem: 'it limits the rate of calls' }],
+]);
 
 export interface Outcome {
   /** After `refused`, the same request would fail again. After `unanswered`, it may arrive twice. */
@@ -45,6 +50,8 @@ export class Sender {
   #freeAtMs = Number.NEGATIVE_INFINITY;
   #triedMs = Number.NEGATIVE_INFINITY;
   #last: Outcome = { result: 'delivered' };
+  /** The id that Telegram has given the group since the setting was written. */
+  #movedTo: string | undefined;
 
   constructor(receiver: Receiver, deps: SenderDeps) {
     this.#receiver = receiver;
@@ -70,6 +77,11 @@ export class Sender {
     return keepsFailing || this.#last.result === 'refused' ? this.#last.problem : undefined;
   }
 
+  /** Messages still arrive, but only until Telegram forgets the old id. */
+  get outdated(): string | undefined {
+    return this.#movedTo && `the group has the new id ${this.#movedTo}, to which messages now go. Set chat to it`;
+  }
+
   /** After another cosigner's delivery, this one has nothing left to try, and would report its problem for ever. */
   otherDelivered(ageMs: number | undefined): void {
     if (ageMs === undefined || this.#deps.clock.nowMs() - ageMs <= this.#triedMs) return;
@@ -77,12 +89,17 @@ export class Sender {
     this.#last = { result: 'delivered' };
   }
 
-  /** Never rejects. */
-  async send(call: Call): Promise<Outcome> {
-    const { clock, http, logger } = this.#deps;
-    const { service, proxy } = this.#receiver;
+  /** Never rejects. @param message - undefined for a heartbeat */
+  async send(message: Message | undefined): Promise<Outcome> {
+    const { clock, logger } = this.#deps;
+    const { service } = this.#receiver;
     this.#calls++;
-    const answer = await http(call, proxy, this.#stop.signal);
+    let answer = await this.#call(message);
+    const movedTo = refusalIn(answer)?.parameters?.migrate_to_chat_id;
+    if (service === 'telegram' && movedTo !== undefined) {
+      this.#movedTo = String(movedTo);
+      answer = await this.#call(message);
+    }
     this.#calls--;
     this.#triedMs = clock.nowMs();
     const outcome = outcomeOf(answer, this.#receiver);
@@ -98,12 +115,25 @@ export class Sender {
   stop(): void {
     this.#stop.abort();
   }
+
+  /** @returns the first answer that is no success, or the last */
+  async #call(message: Message | undefined): Promise<Answer> {
+    const receiver = { ...this.#receiver, chat: this.#movedTo ?? this.#receiver.chat };
+    const { service, secret, proxy } = receiver;
+    const [first, ...rest] = message === undefined ? [{ url: secret }] : FORMATS[service](message, receiver);
+    let answer = await this.#deps.http(first, proxy, this.#stop.signal);
+    for (const call of rest)
+      if (outcomeOf(answer, receiver).result === 'delivered')
+        answer = await this.#deps.http(call, proxy, this.#stop.signal);
+    return answer;
+  }
 }
 
 function outcomeOf(answer: Answer, { service }: Receiver): Outcome {
   if ('failure' in answer) return { result: answer.wasSent ? 'unanswered' : 'failed', problem: answer.failure };
   const { status } = answer;
-  if (status >= 200 && status < 300) return { result: 'delivered' };
+  if (status >= 200 && status < 300)
+    return (service === 'heartbeat' && HEARTBEAT_TEXTS.get(answer.body.trim())) || { result: 'delivered' };
   if (status === 429) return { result: 'limited', problem: 'it limits the rate of messages (HTTP 429)' };
   if (status >= 500 || status === 408) return { result: 'failed', problem: `it answers HTTP ${status}` };
   if (status < 400) return { result: 'refused', problem: `it redirects (HTTP ${status}). Use the final URL` };
@@ -114,18 +144,19 @@ function outcomeOf(answer: Answer, { service }: Receiver): Outcome {
 
 function askedWaitMs(answer: Answer): number | undefined {
   if ('failure' in answer) return undefined;
-  const { status, headers, body } = answer;
+  const { status, headers } = answer;
+  const refusal = status === 429 ? refusalIn(answer) : undefined;
   // Discord says so before it refuses.
   const emptied = headers['x-ratelimit-remaining'] === '0' ? headers['x-ratelimit-reset-after'] : undefined;
-  const seconds = Number(headers['retry-after'] ?? emptied ?? (status === 429 ? secondsIn(body) : undefined));
+  const seconds = Number(headers['retry-after'] ?? emptied ?? (refusal?.parameters ?? refusal)?.retry_after);
   return seconds >= 0 ? Math.min(LIMIT_MS_MAX, 1000 * seconds) : undefined;
 }
 
-function secondsIn(body: string): number | undefined {
+function refusalIn(answer: Answer): z.output<typeof refusalSchema> | undefined {
+  if ('failure' in answer || answer.status < 400) return undefined;
   try {
-    const limit = limitSchema.parse(JSON.parse(body));
-    return (limit.parameters ?? limit).retry_after;
+    return refusalSchema.parse(JSON.parse(answer.body));
   } catch {
-    return undefined; // The usual backoff applies then.
+    return undefined; // Its status says enough.
   }
 }

@@ -5,6 +5,10 @@ import type { Incident } from './report.js';
 
 /** By then the cause of a symptom has shown, and a restart or an election is over. */
 const SETTLE_MS = { critical: 30_000, warning: 60_000 };
+/** Misses have added up already. On a fast chain, they would be too old again after a warning's time. */
+const MISSES_SETTLE_MS = 6000;
+/** An outage with a message has taken its misses out of the rate by then. So these hide behind outages that have none. */
+const MISSES_HIDDEN_MS_MAX = 120_000;
 /** A finding that comes and goes adds up its time, unless it stays away for this long. */
 const FORGET_MS = 30_000;
 /** A process that was stalled has seen nothing meanwhile. */
@@ -38,16 +42,19 @@ export class Sightings {
     for (const finding of findings) {
       const { severity, chainId = '' } = finding;
       if (severity !== 'critical' && severity !== 'warning') continue;
-      if (severity === 'warning' && this.#hasOutage(chainId)) continue;
+      const isHidden = finding.hiddenBy !== undefined || (severity === 'warning' && this.#hasOutage(chainId));
+      const isRate = finding.code === 'miss-rate';
       const topic = topicOf(finding);
       const id = JSON.stringify([topic, chainId, severity]);
-      if (finding.hiddenBy !== undefined || shown.has(id)) continue;
+      if ((isHidden && !isRate) || shown.has(id)) continue;
       const last = this.#times.get(id);
       const stepMs = last !== undefined && last.atMs === this.#lookedMs ? nowMs - last.atMs : 0;
       const shownMs = (last?.shownMs ?? 0) + Math.min(STEP_MS_MAX, stepMs);
       this.#times.set(id, { shownMs, atMs: nowMs });
+      if (isHidden && shownMs < MISSES_HIDDEN_MS_MAX) continue;
       const wakes = severity === 'critical' && !low.has(chainId);
-      shown.set(id, { finding, topic, chainId, severity, wakes, hasLasted: shownMs >= SETTLE_MS[severity] });
+      const settleMs = isRate ? MISSES_SETTLE_MS : SETTLE_MS[severity];
+      shown.set(id, { finding, topic, chainId, severity, wakes, hasLasted: shownMs >= settleMs });
     }
     for (const [id, { atMs }] of this.#times) if (nowMs - atMs >= FORGET_MS) this.#times.delete(id);
     this.#lookedMs = nowMs;

@@ -8,7 +8,7 @@ export type SeenNode = NodeJson & { readonly cosigner: string };
 /** By what a relay says. Any note outranks `away`, which may be one cosigner's own trouble. */
 export const RELAY_WORDS: ReadonlyMap<string, string> = new Map([
   ['node-away', 'its relay runs, but cannot reach the node'],
-  ['other-signer', 'its relay runs, but the node uses another signer'],
+  ['other-signer', 'its relay runs, but the node does not answer: it hangs, or uses another signer'],
   ['waiting', 'its relay waits for more cosigners to name the key'],
   ['away', 'its relay is away'],
 ]);

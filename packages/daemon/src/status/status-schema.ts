@@ -29,7 +29,9 @@ const node = z.object({
   connected: z.boolean(),
   /** There is a connection, but the node asks another cosigner. */
   standby: z.boolean().optional(),
-  /** What a relay at this address has said last, or `away`. Absent if none has answered since the start. */
+  /** Time since it asked this cosigner for a signature. Null if it has not since the start. */
+  askedAgeMs: z.number().nullable().optional(),
+  /** What a relay at this address has said last, or `away`. Absent if none is known to be there. */
   relay: text.optional(),
   /**
    * How often its connection failed or was lost, by cause. Absent for an address that nodes dial.

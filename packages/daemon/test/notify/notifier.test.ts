@@ -178,6 +178,24 @@ describe('what is sent', () => {
     );
   });
 
+  it('an open incident is repeated once a day', async () => {
+    await world.pass(60, SILENT);
+    for (const hours of [23, 2, 20, 5]) {
+      await world.pass(3, SILENT);
+      world.second += 3600 * hours;
+      await world.pass(60, SILENT);
+    }
+    expect(world.messages).toMatchObject([0, 1, 2].map((reminders) => ({ state: 'firing', wakes: true, reminders })));
+  });
+
+  it('misses are told although outages that are each too short always hide them', async () => {
+    const rate = finding('miss-rate', { severity: 'warning', chainId: 'one', hiddenBy: 'an outage' });
+    const outage = () =>
+      finding(`outage-${Math.floor(world.second / 24) % 3}`, { chainId: 'one', hides: ['miss-rate'] });
+    await world.pass(150, () => [outage(), rate]);
+    expect(world.told).toEqual(['firing miss-rate']);
+  });
+
   it('a lasting outage wakes again while the end of a flapping one waits', async () => {
     await world.pass(240, () => (world.second % 120 < 60 ? SILENT : []));
     expect(world.told).toEqual([...BOTH, 'firing no-votes']);
@@ -289,5 +307,31 @@ describe('delivery', () => {
     world.canSign = false;
     await world.pass(180);
     expect(world.tries.map(({ name }) => name).join()).toBe('alpha,alpha,alpha,beta,beta,beta');
+  });
+});
+
+describe('a service', () => {
+  it('Healthchecks answers 200 for a check that it does not know', async () => {
+    const world = new World([{ service: 'heartbeat', secret: 'http://127.0.0.1/beat' }]);
+    world.answer = () => answer(200, {}, 'OK (not found)');
+    await world.pass(30);
+    const alpha = world.cosigners.get('alpha');
+    expect(alpha.problems()).toMatchObject([{ problem: expect.stringContaining('no such check') }]);
+    expect(await alpha.test()).toMatchObject([{ delivered: false }]);
+  });
+
+  it("Telegram's new id of a group gets the message, and is a finding until the setting has it", async () => {
+    const world = new World([{ service: 'telegram', secret: '1:x', api: 'http://127.0.0.1', chat: '-4' }]);
+    const moved = answer(400, {}, JSON.stringify({ parameters: { migrate_to_chat_id: -1005 } }));
+    world.answer = () => (world.tries.length === 1 ? moved : answer(200));
+    await world.pass(60, SILENT);
+    expect(world.messages).toMatchObject([{ chat_id: '-1005' }]);
+    expect(world.cosigners.get('alpha').problems()).toMatchObject([{ problem: expect.stringContaining('-1005') }]);
+  });
+
+  it('each test has a key of its own, or PagerDuty would not ring again', async () => {
+    const world = new World();
+    for (world.second of [0, 600]) await world.cosigners.get('alpha').test();
+    expect(new Set(world.messages.map(({ key }) => key)).size).toBe(2);
   });
 });

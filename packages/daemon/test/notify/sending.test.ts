@@ -1,6 +1,6 @@
 // Real requests, to mock receivers on loopback.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Receiver, Service } from '../../../home/src/config/notify-entry.js';
 import { readReceivers } from '../../../home/src/config/read-receivers.js';
 import { TestClock } from '../../../net/test/dial/fake-dns.js';
-import { FORMATS, type Message } from '../../src/notify/formats.js';
+import type { Message } from '../../src/notify/formats.js';
 import { CALL_MS_MAX, createHttp } from '../../src/notify/http.js';
 import { Sender } from '../../src/notify/sender.js';
 
@@ -18,7 +18,7 @@ const { MockReceivers, SECRET } = await import(
   new URL('../../../../test/support/mock-receivers.mjs', import.meta.url).href
 );
 const MESSAGE: Message = {
-  ...{ key: 'k', state: 'firing', severity: 'critical', wakes: true, cluster: 'lab', cosigner: 'alpha' },
+  ...{ key: 'k', reminders: 0, state: 'firing', severity: 'critical', wakes: true, cluster: 'lab', cosigner: 'alpha' },
   ...{ code: 'jailed', chainIds: ['main-1'], cause: 'JAILED', next: 'Unjail it' },
 };
 
@@ -36,9 +36,7 @@ async function open(service: Service) {
   const http = createHttp({ clock, addressBook: createAddressBook({ clock, lookup }) });
   const send = (more: Partial<Message> = {}, other: Partial<Receiver> = {}) => {
     const receiver = { ...saved, ...other };
-    return new Sender(receiver, { clock, http, logger: silentLogger }).send(
-      FORMATS[service]({ ...MESSAGE, ...more }, receiver),
-    );
+    return new Sender(receiver, { clock, http, logger: silentLogger }).send({ ...MESSAGE, ...more });
   };
   return { mocks, got: mocks.got[service], url: saved.secret, clock, names, send };
 }
@@ -97,3 +95,27 @@ it('a name goes to the address book, or to the proxy', async () => {
   await send({}, { secret: url.replace('127.0.0.1', 'proxied.test'), proxy: mocks.url });
   expect([names, got.length]).toEqual([['direct.test'], 2]);
 });
+
+it('a reminder rings at PagerDuty, and leaves one alert open until the end', async () => {
+  const { send, got } = await open('pagerduty');
+  for (const more of [{}, { reminders: 1 }, { reminders: 1, state: 'resolved' as const }]) await send(more);
+  expect(got.map(({ key, wakes }) => [key, wakes])).toEqual([
+    ['k', true],
+    ['k-1', true],
+    ['k', false],
+    ['k-1', false],
+  ]);
+});
+
+it.each(['https://discord.com/api/webhooks/1/x', 'https://hooks.slack.com/services/T0', 'http://127.0.0.1/hook'])(
+  'a heartbeat is no webhook: %s',
+  async (url) => {
+    const folder = mkdtempSync(join(tmpdir(), 'quorumsign-notify-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, 'beat'), url);
+    writeFileSync(join(folder, 'hook'), 'http://127.0.0.1/hook');
+    const [webhook, heartbeat] = await readReceivers(folder, { webhook: 'hook', heartbeat: 'beat' });
+    expect(webhook).toHaveProperty('secret');
+    expect(heartbeat).toEqual({ service: 'heartbeat', problem: expect.stringContaining('raises no alarm') });
+  },
+);

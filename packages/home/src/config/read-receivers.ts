@@ -6,6 +6,9 @@ import { readTextFile } from '../files/text-file.js';
 import { type NotifyConfig, type Receiver, receiverEntries, type Service, type Unusable } from './notify-entry.js';
 
 export const SECRET_BYTES_MAX = 8192;
+const CHAT_WEBHOOK = /^https?:\/\/(hooks\.slack\.com|([\w-]+\.)?discord(app)?\.com)\//i;
+const NO_CHECK =
+  'this URL takes messages, and raises no alarm when the calls stop. Give that of a check at Healthchecks, Uptime Kuma or the like';
 const APIS: Partial<Record<Service, string>> = {
   pagerduty: 'https://events.pagerduty.com',
   telegram: 'https://api.telegram.org',
@@ -20,7 +23,16 @@ export async function readReceivers(directory: string, notify: NotifyConfig): Pr
     // The path is left out, because it may be a token that was pasted in its place.
     receivers.push('problem' in found ? { service, ...found } : { service, ...found, ...rest });
   }
-  return receivers;
+  return receivers.map((each) =>
+    isWebhookAsHeartbeat(each, receivers) ? { service: each.service, problem: NO_CHECK } : each,
+  );
+}
+
+/** A chat answers the call with success, and says nothing when the calls stop. */
+function isWebhookAsHeartbeat(receiver: Receiver | Unusable, all: readonly (Receiver | Unusable)[]): boolean {
+  if (receiver.service !== 'heartbeat' || 'problem' in receiver) return false;
+  const alike = all.filter((each) => 'secret' in each && each.secret === receiver.secret);
+  return alike.length > 1 || CHAT_WEBHOOK.test(receiver.secret);
 }
 
 async function readSecret(service: Service, path: string): Promise<{ secret: string } | { problem: string }> {

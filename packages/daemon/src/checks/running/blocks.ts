@@ -2,11 +2,16 @@
 
 import { shellWord } from '@quorumsign/base';
 import { MISSED_IN_A_ROW_MIN } from '../../status/blocks-view.js';
+import { hiderAmong } from '../../status/findings.js';
 import { BEHIND_MAX, endpointWords, keepsUp, RPC_WARNING } from '../../status/on-chain.js';
+import type { Finding, OnChain } from '../../status/status-schema.js';
 import { eachChain, type Found, type RunningCheck } from '../check.js';
-import type { ChainFacts } from './facts.js';
-import { PAGED_IN_A_ROW } from './memory.js';
+import type { ChainFacts, RunningFacts } from './facts.js';
 
+/** As in the alert `MissingBlocks`. */
+export const PAGED_IN_A_ROW = 5;
+/** A finding that has been shown for this long has had its message, from `notify` and from Prometheus. */
+const TOLD_MS = { quick: 45_000, slow: 75_000 };
 /** A tenth of the 100 blocks that a status has. */
 const MISSES_MIN = 10;
 const EXPLAIN = 'Run quorumsign explain HEIGHT for a missed height';
@@ -62,7 +67,7 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
     }),
   },
   {
-    /** Ten or more of the last 100 blocks lack the vote, outside a move, a pause or an outage. */
+    /** Ten or more of the last 100 blocks lack the vote, outside a move, a pause or an outage that had its own message. */
     code: 'miss-rate',
     severity: 'warning',
     state: 'SEE BLOCKS',
@@ -85,15 +90,34 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
   },
 ];
 
+/** Takes the misses of an outage out of the rate, but only when the operator has heard of that outage. */
+export function excuseToldMisses(findings: readonly Finding[], { chains, memory }: RunningFacts): void {
+  const told = findings
+    .filter(({ hiddenBy, hides }) => hiddenBy === undefined && hides.includes('miss-rate'))
+    .filter(({ code, severity, chainId }) => {
+      const isQuick = severity === 'critical' && code !== 'missing-blocks';
+      return memory.note(`${code} ${severity} ${chainId}`) >= (isQuick ? TOLD_MS.quick : TOLD_MS.slow);
+    });
+  const outageOf = hiderAmong(told);
+  for (const { chainId, onChain, memory: ofChain } of chains)
+    if (onChain?.height && outageOf({ code: 'miss-rate', chainId })) ofChain.outageHeight = BigInt(onChain.height);
+}
+
 /** The misses since the validator came back into the set, and since its first vote after a hold or an outage. */
-function freshMisses({ live, memory: { outageHeight } }: ChainFacts): number {
+function freshMisses({ live, seen, memory: { outageHeight } }: ChainFacts): number {
   if (live === undefined) return 0;
   const { blocks, height } = live;
   const outageAt = outageHeight === undefined ? -1 : blocks.length - 1 - Number(BigInt(height ?? 0) - outageHeight);
   // Verdicts lag behind the chain, so the old signer's last votes may show only after a quick resume.
   const since = outageAt < 0 ? blocks : blocks.slice(outageAt).replace(/^[sn]{0,5}[m?]+/, '');
-  // Of the blocks before this process, it is not known whether the chain was held.
-  return Math.min(live.counts.missed, since.slice(since.lastIndexOf('o') + 1).split('m').length - 1);
+  const misses = since.slice(since.lastIndexOf('o') + 1).split('m').length - 1;
+  // One that has watched for longer knows whether the blocks before this process had a pause or a message.
+  const isEldest = seen.every(({ onChain }) => watched(onChain) <= watched(seen[0]?.onChain));
+  return isEldest ? misses : Math.min(live.counts.missed, misses);
+}
+
+function watched(onChain: OnChain | undefined): number {
+  return Object.values(onChain?.counts ?? {}).reduce((sum, count) => sum + count, 0);
 }
 
 /** One finding for each chain, of this cosigner's own endpoints. */

@@ -1,13 +1,15 @@
 /** Checks whether enough cosigners are there, and whether they agree on their chains. */
 
 import { missingEntries } from '../../status/bad-entries.js';
-import { ailmentWords } from '../../status/words.js';
+import { ageInWords, ailmentWords } from '../../status/words.js';
 import { eachChain, type Found, type RunningCheck } from '../check.js';
 import type { RunningFacts } from './facts.js';
 import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 /** Longer than an election, and shorter than a silence needs to show. */
 const OUTAGE_MS_MIN = 15_000;
+/** Enough for a reboot or an upgrade of one machine. */
+const NO_SPARE_MS = 900_000;
 const FIX_ENTRY = 'Fix what quorumsign config check names there, and run quorumsign config reload';
 const CURES: Readonly<Record<string, string>> = {
   disk: 'Check the volume of its home',
@@ -29,6 +31,13 @@ export const CANNOT_SIGN: RunningCheck = {
 };
 
 export const COSIGNER_CHECKS: readonly RunningCheck[] = [
+  {
+    /** For 15 minutes, so many cosigners have been away that the next failure stops the cluster. */
+    code: 'no-spare',
+    severity: 'critical',
+    next: 'Stop no other cosigner. Start the missing one, or replace it: docs/members.md#a-machine-is-gone',
+    run: noSpare,
+  },
   {
     /** A cosigner's `disk`, `cpu` or `link` is too slow, or it is `silent`: docs/failures.md#a-sick-cosigner */
     code: 'cosigner-sick',
@@ -157,6 +166,22 @@ function cannotSign({ own, canSign, memory }: RunningFacts): Found[] {
   const doubt = here === 1 ? `First see the status on another cosigner, in case only ${own.cosigner} is cut off. ` : '';
   const why = here < threshold ? `${here} of ${threshold} needed cosigners are here` : unready;
   return [{ ...hiding, cause: `CANNOT SIGN: ${why}`, next: `${doubt}${first}. ${recover}` }];
+}
+
+function noSpare({ own, others, memory }: RunningFacts): Found[] {
+  const reached = [own, ...others.flatMap(({ status }) => status ?? [])].flatMap(({ peers }) => peers);
+  const isHere = (name: string): boolean =>
+    reached.some((peer) => peer.name === name && peer.connected && !peer.fenced) &&
+    others.find((other) => other.name === name)?.status?.ready !== false;
+  const away = own.peers.flatMap(({ name }) => (isHere(name) ? [] : name));
+  if (!own.ready || away.length === 0 || 1 + own.peers.length - away.length > own.threshold) return [];
+  const forMs = memory.note('no spare');
+  if (forMs < NO_SPARE_MS) return [];
+  return [
+    {
+      cause: `NO SPARE: the cluster has signed without ${away.join(' and ')} for ${ageInWords(forMs)}, and the next failure stops it`,
+    },
+  ];
 }
 
 function sickMembers({ own }: RunningFacts): Found[] {

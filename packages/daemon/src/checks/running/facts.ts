@@ -95,7 +95,7 @@ export function runningFacts(
       validator,
       seen,
       core: cores.get(chain.chainId),
-      memory: memory.see({ chainId, silence, pause, onChain, validator }),
+      memory: memory.see({ chainId, pause, onChain, validator }),
       live: onChain && hasLiveEndpoint(onChain) ? onChain : undefined,
       signed,
       isFloor: seen.some(({ height, round }) => round === FLOOR_ROUND && height === String(signed)),

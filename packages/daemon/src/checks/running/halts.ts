@@ -5,8 +5,8 @@
  */
 
 import { eachChain, type Found, type RunningCheck } from '../check.js';
+import { PAGED_IN_A_ROW } from './blocks.js';
 import type { ChainFacts, RunningFacts } from './facts.js';
-import { PAGED_IN_A_ROW } from './memory.js';
 import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 /** Most upgrades take minutes, and most chains jail after many hours. */

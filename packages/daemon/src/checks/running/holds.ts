@@ -10,6 +10,8 @@ import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 const REFUSALS = ['no-votes', ...LOST_VOTES, ...LOST_NODES];
 const NEXT = 'Make sure that no other signer has the key, and resume the chain: docs/pausing.md#resume-a-chain';
+const STILL_ASKS =
+  "If the chain has left this cluster, do not resume: see that the node's priv_validator_laddr no longer leads here";
 /** A new floor reaches the members one after the other. */
 const SPREAD_MS_MAX = 30_000;
 
@@ -130,6 +132,7 @@ function nobodyVotes({ chainId, pause, silence, seen }: ChainFacts): Found | und
     reason: pause.cause,
     state: isStandby ? 'NO VOTES' : 'PAUSED',
     cause: `${what}, and no other signer is seen to vote`,
+    detail: isStandby ? undefined : STILL_ASKS,
     next: endOfPause(chainId, pause),
   };
 }

@@ -2,20 +2,17 @@
 
 import type { ChainJson } from '../../status/status-schema.js';
 
-/** As in the alert `MissingBlocks`. */
-export const PAGED_IN_A_ROW = 5;
-/** By then such a run of missed blocks has raised that alert. */
-const PAGED_MS = 75_000;
-
 export interface ChainMemory {
   /** The endpoint that told of an upgrade goes down for it, and has forgotten it afterwards. */
   upgrade?: { readonly name: string; readonly height: string } | undefined;
-  /** Missed blocks up to this height belong to a move, a pause, or an outage that had its own alert. */
+  /** Missed blocks up to this height belong to a move, a pause, or an outage that had its own message. */
   outageHeight?: bigint;
   /** The last known reason for which jail is near. */
   jailReason?: string | undefined;
-  /** By node: when it asked last, and its highest height. */
-  readonly asked: Map<string, { readonly height: bigint; readonly atMs: number }>;
+  /** By node: when it asked this cosigner last. */
+  readonly askedMs: Map<string, number>;
+  /** By node: when any cosigner was first seen to serve it. */
+  readonly servedMs: Map<string, number>;
 }
 
 export class Memory {
@@ -39,33 +36,37 @@ export class Memory {
     return this.#nowMs - sinceMs;
   }
 
-  asked(chainId: string, node: string, height: bigint, atMs: number): void {
-    const { asked } = this.#of(chainId);
-    const before = asked.get(node)?.height ?? 0n;
-    asked.set(node, { height: height > before ? height : before, atMs });
+  asked(chainId: string, node: string, atMs: number): void {
+    this.#of(chainId).askedMs.set(node, atMs);
+  }
+
+  /** A node asks one cosigner at a time, so only all of them together know that it is silent. */
+  withAskedAges(chain: ChainJson, nowMs: number): ChainJson {
+    const { askedMs } = this.#of(chain.chainId);
+    const nodes = chain.nodes.map((node) => {
+      const atMs = askedMs.get(node.address);
+      return { ...node, askedAgeMs: atMs === undefined ? null : Math.max(0, nowMs - atMs) };
+    });
+    return { ...chain, nodes };
   }
 
   see({
     chainId,
     validator,
     onChain,
-    silence,
     pause,
-  }: Pick<ChainJson, 'chainId' | 'validator' | 'onChain' | 'silence' | 'pause'>): ChainMemory {
+  }: Pick<ChainJson, 'chainId' | 'validator' | 'onChain' | 'pause'>): ChainMemory {
     const memory = this.#of(chainId);
     const isCancelled = validator !== undefined && BigInt(validator.height) < BigInt(memory.upgrade?.height ?? 0);
     memory.upgrade = validator?.upgrade ?? (isCancelled ? undefined : memory.upgrade);
     if (!onChain?.height) return memory;
     const height = BigInt(onChain.height);
-    const hasPaged = onChain.missedInARow >= PAGED_IN_A_ROW && this.note(`missing ${chainId}`) >= PAGED_MS;
     // A chain that has gone back must not stay below the outage for ever.
-    if (silence || pause || hasPaged || height < (memory.outageHeight ?? 0n)) memory.outageHeight = height;
+    if (pause || height < (memory.outageHeight ?? 0n)) memory.outageHeight = height;
     return memory;
   }
 
   #of(chainId: string): ChainMemory {
-    const memory = this.#chains.get(chainId) ?? { asked: new Map() };
-    this.#chains.set(chainId, memory);
-    return memory;
+    return this.#chains.getOrInsertComputed(chainId, () => ({ askedMs: new Map(), servedMs: new Map() }));
   }
 }

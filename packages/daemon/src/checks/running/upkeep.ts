@@ -97,7 +97,7 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
     run: ({ inside }) =>
       (inside.notifyProblems ?? []).map(({ cosigner, service, problem }) => ({
         subject: `notify.${service}`,
-        cause: `${cosigner} cannot use notify.${service}`,
+        cause: `${cosigner} has trouble with notify.${service}`,
         detail: problem,
       })),
   },

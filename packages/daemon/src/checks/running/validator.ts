@@ -2,9 +2,9 @@
 
 import { ageInWords, timeInWords } from '../../status/words.js';
 import { eachChain, type Found, type RunningCheck } from '../check.js';
+import { PAGED_IN_A_ROW } from './blocks.js';
 import { diagnoseNow } from './diagnosis.js';
 import type { ChainFacts, RunningFacts } from './facts.js';
-import { PAGED_IN_A_ROW } from './memory.js';
 import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 /** Jail is near within this time, or when half of the allowed misses are used up. */

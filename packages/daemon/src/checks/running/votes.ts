@@ -114,7 +114,7 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     ),
   },
   {
-    /** A connected node has asked for nothing for 5 minutes, while others vote. */
+    /** A connected node has asked for nothing for 5 minutes, while others vote. It has no peers, catches up, or keeps restarting. */
     code: 'node-silent',
     severity: 'warning',
     kind: 'node',
@@ -165,12 +165,17 @@ function absentRelays(chain: ChainFacts): Found[] {
   });
 }
 
-function silentNodes({ chainId, height, nodes, memory }: ChainFacts, { nowMs }: RunningFacts): Found[] {
-  return nodes.flatMap(({ address, connected }) => {
-    const asked = connected ? memory.asked.get(address) : undefined;
-    if (asked === undefined || nowMs - asked.atMs < SILENT_MS || BigInt(height ?? 0) <= asked.height) return [];
-    const minutes = Math.floor((nowMs - asked.atMs) / 60_000);
-    const cause = `${address} has asked for nothing for ${minutes} min, since height ${asked.height}, and ${chainId} is at ${height}`;
+/** The time runs from the last request at any cosigner, so neither a reconnect nor a restart begins it anew. */
+function silentNodes({ chainId, height, seen, memory }: ChainFacts, { nowMs, hearsAll }: RunningFacts): Found[] {
+  const signedAgeMs = Math.min(...seen.map(({ progress }) => progress?.signed?.ageMs ?? Infinity));
+  return nodesByAddress(seen).flatMap(([address, alike]) => {
+    // A node that dials may keep a connection that it never uses.
+    if (!hearsAll || !alike.some(({ connected, standby }) => connected && standby !== undefined)) return [];
+    const servedForMs = nowMs - memory.servedMs.getOrInsert(address, nowMs);
+    const ages = alike.flatMap(({ askedAgeMs = 0 }) => askedAgeMs ?? []);
+    const silentMs = Math.min(servedForMs, ...ages);
+    if (silentMs - signedAgeMs < SILENT_MS) return [];
+    const cause = `${address} has asked for nothing for ${Math.floor(silentMs / 60_000)} min, and ${chainId} is at ${height}`;
     return { subject: address, cause };
   });
 }

@@ -1,0 +1,49 @@
+// The real checks and notifiers beside random outages. `PATTERNS=10000 npx vitest run missed-blocks` draws more.
+
+import { expect, it } from 'vitest';
+import { createCluster, drawPattern, isOwed, NAMES } from '../../../../test/support/outage-patterns.mjs';
+import { World } from './world.js';
+
+const PATTERNS = Number(process.env.PATTERNS ?? 100);
+/** These say nothing of blocks. */
+const OF_COSIGNERS = ['cosigner-away', 'not-ready'];
+
+/** @returns the first message that `matters` */
+async function listen(moments, matters) {
+  const [world, statusAt] = [new World(), createCluster(moments)];
+  world.phases = [0, 1, 2];
+  for (const [second, { startedAt }] of moments.entries()) {
+    for (const name of NAMES) {
+      if (startedAt[name] === undefined) world.cosigners.delete(name);
+      else if (!world.cosigners.has(name)) world.start(name);
+    }
+    await world.pass(1, (name) => statusAt(name, second).findings);
+    if (world.messages.some(matters)) break;
+  }
+  return world.messages.find(matters);
+}
+
+it(
+  'missed blocks that add up end in a message, whatever the outages and restarts',
+  async () => {
+    const untold = [];
+    for (let [seed, owed] = [1, 0]; owed < PATTERNS && seed <= 3 * PATTERNS; seed++) {
+      const moments = drawPattern(seed);
+      if (!isOwed(moments)) continue;
+      owed++;
+      if (!(await listen(moments, ({ code }) => !OF_COSIGNERS.includes(code)))) untold.push(seed);
+      if (owed === PATTERNS) return expect(untold).toEqual([]);
+    }
+    expect.unreachable('too few patterns have misses that add up');
+  },
+  Math.max(120_000, 300 * PATTERNS),
+);
+
+it(
+  'a validator that misses one block in a hundred hears nothing',
+  async () => {
+    for (let seed = 1; seed <= PATTERNS / 20; seed++)
+      expect(await listen(drawPattern(seed, { isHealthy: true }), () => true), `seed ${seed}`).toBeUndefined();
+  },
+  Math.max(120_000, 300 * PATTERNS),
+);
