@@ -94,7 +94,7 @@ export const SUITES = [
     name: 'monitoring',
     shows: 'a real Prometheus raises the alerts',
     short: [600, 'npm run test:monitoring'],
-    long: [1800, 'npm run test:monitoring -- --seeds 1000'],
+    long: [2400, 'npm run test:monitoring -- --seeds 1000'],
   },
   {
     name: 'sdk',

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { execute } from '../../chaos/sick/hosts.mjs';
 import { sleep } from '../../support/patience.mjs';
-import { NODES } from '../sdk-net.mjs';
+import { CHAIN_ID, NODES } from '../sdk-net.mjs';
 import { haltForUpgrade } from '../steps.mjs';
 
 /** With the wait for its message, an outage then spans a whole period of the heartbeat. */
@@ -19,6 +19,8 @@ export const CHAINS = [
       'dead-cosigner': deadCosigner,
       'hung-disk': hungDisk,
       'lost-quorum': lostQuorum,
+      'dead-node': deadNode,
+      pause,
       'chain-upgrade': chainUpgrade,
     },
   },
@@ -72,6 +74,21 @@ async function lostQuorum({ cluster, phone, receivers, operator }) {
   for (const name of ['alpha', 'beta']) cluster.start(name);
   await phone.hadIncident({ code: 'cannot-sign', cause: /CANNOT SIGN: 1 of 2 needed/, wakes: true });
   await phone.until('a heartbeat', () => receivers.got.heartbeat.length > beats);
+}
+
+async function deadNode({ net, phone }) {
+  await net.stop('ours');
+  await phone.hears('firing', 'no-votes');
+  await sleep(OUTAGE_MS);
+  await net.start('ours');
+  await phone.hadIncident({ code: 'no-votes', cause: /no node is connected/, wakes: true });
+}
+
+async function pause({ cluster, phone }) {
+  await cluster.must('alpha', 'pause', CHAIN_ID, '--yes');
+  await phone.hears('firing', 'held');
+  await cluster.must('alpha', 'resume', CHAIN_ID, '--yes');
+  await phone.hadIncident({ code: 'held', cause: /PAUSED.*no other signer/, wakes: true });
 }
 
 async function chainUpgrade({ net, phone }) {
