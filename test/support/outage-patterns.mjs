@@ -1,5 +1,6 @@
 // Outages that come and go, drawn from a seed, and the status that each cosigner has meanwhile.
 
+import { runningFacts } from '@quorumsign/daemon';
 import { fleetStatus } from './fleet-status.mjs';
 import { createJudge } from './judged-status.mjs';
 
@@ -72,16 +73,21 @@ export function isOwed(moments) {
 
 /** @returns a function that gives a running cosigner's status with its findings. A restart empties its memory */
 export function createCluster(moments) {
-  const judges = new Map();
+  const processes = new Map();
+  const processOf = (name, second) =>
+    processes.getOrInsertComputed(`${name} ${moments[second].startedAt[name].second}`, emptyMemory);
+  const told = (name, second) => processOf(name, second).addTo(statusOf(name, moments[second], second), 1000 * second);
   return (name, second) => {
-    const moment = moments[second];
     const others = NAMES.filter((each) => each !== name).map((other) => ({
       name: other,
-      status: moment.startedAt[other] && statusOf(other, moment, second),
+      status: moments[second].startedAt[other] && told(other, second),
     }));
-    const judge = judges.getOrInsertComputed(`${name} ${moment.startedAt[name].second}`, createJudge);
-    return judge(statusOf(name, moment, second), { others, nowMs: 1000 * second });
+    return createJudge()(told(name, second), { others, memory: processOf(name, second), nowMs: 1000 * second });
   };
+}
+
+function emptyMemory() {
+  return runningFacts({ own: BASE.alpha, others: [], nowMs: 0 }).memory;
 }
 
 function statusOf(name, { blocks, outage, sinceSecond, startedAt }, second) {

@@ -50,7 +50,8 @@ async function watching(checks?: HealthWatchDeps['checks'], chain = PLAIN) {
   const context = { now: () => new Date(nowMs), every, environment: {} };
   const watch = new HealthWatch(await loadConfig(home), { home, logger: { info: log, warn: log }, context, checks });
   const chains = [{ chainId: 'one', heightAlarm: { sign: 'pace' as const, height: 5000n, nodes: new Map() } }];
-  const status = () => watch.judge({ ...statusOf('alpha', chain), peers: [] }, [], { chains });
+  const status = () =>
+    watch.judge(watch.recall(structuredClone({ ...statusOf('alpha', chain), peers: [] })), [], { chains });
   /** Lets minutes pass until the expectation holds. */
   const until = (holds: () => void) =>
     vi.waitFor(

@@ -85,10 +85,14 @@ describe('the miss rate', () => {
     },
   );
 
-  it('the misses before a start count only if no other cosigner has watched them', () => {
-    const restarted = withChains(watching(`S${gap.toUpperCase()}s`).chain());
-    expect(shown(restarted, { others: agreeing(withChains(watching(`s${gap}s`).chain())) }).codes).toEqual([]);
-    expect(shown(restarted).codes).toEqual(['miss-rate']);
+  it('the misses before a start count, unless another cosigner knows their outage', () => {
+    const codes = (letters: string, outageHeight?: string) =>
+      shown(withChains(watching(letters).chain()), {
+        others: agreeing(withChains(watching(letters).chain({ outageHeight }))),
+      }).codes;
+    expect(codes(`S${gap.toUpperCase()}s`)).toEqual(['miss-rate']);
+    expect(codes(`S${gap.toUpperCase()}s`, '112')).toEqual([]);
+    expect(codes(`S${'s'.repeat(9)}${gap}s`, '999'), 'beside a liar').toEqual(['miss-rate']);
   });
 
   it.each([
@@ -108,7 +112,7 @@ describe('a cluster without a spare', () => {
   });
   const foundAfter = (minutes: number, status: StatusJson, others = agreeing(status)) => {
     const judge = createJudge();
-    judge(status, { others });
+    for (let second = 0; second < 60 * minutes; second += 30) judge(status, { others, nowMs: 1000 * second });
     return judge(status, { others, nowMs: 60_000 * minutes }).findings.filter(({ code }) => code === 'no-spare');
   };
 
@@ -117,6 +121,15 @@ describe('a cluster without a spare', () => {
     expect(foundAfter(15, without('gamma'))).toMatchObject([
       { severity: 'critical', cause: expect.stringContaining('without gamma') },
     ]);
+  });
+
+  it('keeps its time through a short return, a lost quorum and a restart', () => {
+    const judge = createJudge();
+    const stateAt = (second: number) =>
+      ({ 300: without(), 600: { ...without(), ...ALONE } })[second] ?? without('gamma');
+    for (let second = 0; second < 900; second += 10) judge(stateAt(second), { nowMs: 1000 * second });
+    expect(codesOf(judge(without('gamma'), { nowMs: 900_000 }))).toContain('no-spare');
+    expect(foundAfter(0, without('gamma'), agreeing({ ...without('gamma'), noSpareMs: 900_000 }))).toHaveLength(1);
   });
 
   it('is none whose members are all there, or enough of them, or one that only this cosigner lacks', () => {

@@ -217,6 +217,7 @@ groups:
       ## Finding: no-spare
       - alert: QuorumsignNoSpare
         expr: group by (namespace, job) (quorumsign_finding{code="no-spare"})
+        for: 30s
         labels: { severity: critical }
         annotations:
           summary: "The next failure of a cosigner stops the cluster. quorumsign status says which is missing"

@@ -99,6 +99,22 @@ describe('a warning', () => {
       expect(saidAfter(6, at({}), at(SERVED))).toContain('tcp://stuck');
     });
 
+    it('and goes on naming it between two connections', () => {
+      const judge = createJudge();
+      for (const nowMs of [0, 6 * MINUTE_MS]) judge(at(SERVED), { nowMs });
+      expect([6.5, 8].map((minutes) => judge(at({}), { nowMs: minutes * MINUTE_MS }).warnings.length)).toEqual([1, 0]);
+    });
+
+    it('but none whose last request only a restarted cosigner had seen', () => {
+      const judge = createJudge();
+      for (const [minutes, askedAgeMs] of [
+        [0, 0],
+        [20, 0],
+        [21, null],
+      ])
+        expect(judge(at({ ...SERVED, askedAgeMs }), { nowMs: minutes * MINUTE_MS }).warnings).toEqual([]);
+    });
+
     it('but none that is new, has asked another cosigner, dials by itself, or whose chain stands', () => {
       expect(saidAfter(4, at(SERVED))).toBe('');
       expect(saidAfter(6, at(SERVED), at({ askedAgeMs: MINUTE_MS }))).toBe('');

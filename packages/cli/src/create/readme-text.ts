@@ -123,7 +123,7 @@ function nodesStep({ homes }: Made): string {
       : [],
   );
   const forDialled = `On the node (config.toml): set priv_validator_laddr to an address that the cosigners can reach, and remove or rename its
-   priv_validator_key_file. The cosigners dial:`;
+   priv_validator_key_file. Set double_sign_check_height to 0. The cosigners dial:`;
   const forListening = `On a node that dials over gRPC (Tendermint 0.35: config.toml, section [priv-validator]), one of these; with TLS, all three of
    client-certificate-file, client-key-file and root-ca-file must be set, or the node speaks plain text:`;
   return [

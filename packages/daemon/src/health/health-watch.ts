@@ -68,14 +68,18 @@ export class HealthWatch {
     this.#memory.asked(chainId, node, this.#deps.context.now().getTime());
   }
 
+  /** Adds what the other cosigners need of the checks' memory. */
+  recall(status: StatusJson): StatusJson {
+    return this.#memory.addTo(status, this.#deps.context.now().getTime());
+  }
+
   /** The same status with its findings and warnings. */
   judge(status: StatusJson, others: readonly Other[], inside: Inside): StatusJson {
     const nowMs = this.#deps.context.now().getTime();
-    const own = { ...status, chains: status.chains.map((chain) => this.#memory.withAskedAges(chain, nowMs)) };
-    const facts = runningFacts({ own, others, inside, nowMs, memory: this.#memory });
+    const facts = runningFacts({ own: status, others, inside, nowMs, memory: this.#memory });
     const late = [...this.#begunMs].flatMap(([check, ms]) => (nowMs - ms < CHECK_INTERVAL_MS ? [] : unanswered(check)));
     const findings = checkRunning(facts, [...this.#ofHome.values(), late].flat(), this.#deps.checks?.running);
-    return { ...own, findings, warnings: warningsOf(findings) };
+    return { ...status, findings, warnings: warningsOf(findings) };
   }
 
   #look(): void {

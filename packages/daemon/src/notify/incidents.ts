@@ -119,7 +119,10 @@ export class Incidents {
     known.hadMs = nowMs;
     const isBack = incident.wakes && nowMs - (known.backMs ?? nowMs) >= BACK_MS;
     const shown = sightings.shown.find(
-      (each) => each.topic === incident.topic && urgencyOf(each) === urgencyOf(incident),
+      (each) =>
+        each.topic === incident.topic &&
+        urgencyOf(each) === urgencyOf(incident) &&
+        incident.chainIds.includes(each.chainId),
     );
     if (shown === undefined || (!isBack && wallMs - incident.atMs < REMIND_MS)) return [];
     const { cause, detail, next } = shown.finding;
@@ -194,9 +197,14 @@ function isForgotten({ isOver, atMs }: Incident, wallMs: number): boolean {
   return isOver && wallMs - atMs > REMEMBER_MS;
 }
 
-/** Both fields only shrink, so the order in which the cosigners hear each other does not matter. */
+/** Each field moves only one way, so the order in which the cosigners hear each other does not matter. */
 function merged(own: Incident, other: Incident): Incident {
   const kept = new Set(other.chainIds);
   const chainIds = own.chainIds.filter((id) => kept.has(id));
-  return { ...own, chainIds, onlySeenBy: other.onlySeenBy && own.onlySeenBy };
+  return {
+    ...own,
+    chainIds,
+    reminders: Math.max(own.reminders, other.reminders),
+    onlySeenBy: other.onlySeenBy && own.onlySeenBy,
+  };
 }

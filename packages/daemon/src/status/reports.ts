@@ -62,15 +62,16 @@ export function createReports(about: About, parts: Reporting & { readonly watch:
       validator: parts.validators.report(chain),
     });
   };
-  const unjudged = (own: CosignerStatus): StatusJson => ({
-    ...ownStatus(about, own),
-    busy: load.at(performance.eventLoopUtilization()),
-    chains: own.chains.map((chain) => chainOf(chain, own.ready)),
-    warnings,
-    recent: history.recent(),
-    badChains: problems.all.length > 0 ? problems.all : undefined,
-    backup: backups.status(own),
-  });
+  const unjudged = (own: CosignerStatus): StatusJson =>
+    health.recall({
+      ...ownStatus(about, own),
+      busy: load.at(performance.eventLoopUtilization()),
+      chains: own.chains.map((chain) => chainOf(chain, own.ready)),
+      warnings,
+      recent: history.recent(),
+      badChains: problems.all.length > 0 ? problems.all : undefined,
+      backup: backups.status(own),
+    });
   const judge = (own: CosignerStatus): StatusJson => {
     const judged = health.judge(unjudged(own), lastAnswers, {
       chains: own.chains,

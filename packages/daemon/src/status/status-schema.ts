@@ -236,6 +236,8 @@ const chain = z.object({
   proposals: proposals.optional().catch(undefined),
   /** Absent while no cosigner has an open refusal. */
   refusals: refusals.optional().catch(undefined),
+  /** Misses up to here belong to a pause, or to an outage that had its message. */
+  outageHeight: height.optional(),
   /** Absent while the chain is signed. */
   pause: z.object({ cause: text, text }).nullable().optional(),
   /** This cosigner has an RPC endpoint of the chain. Absent in releases up to 0.4.0. */
@@ -332,6 +334,8 @@ export const statusSchema = z.object({
   safetyMargin: z.number(),
   /** The share of the last minute in which the signing thread had work. Absent in the first minute. */
   busy: z.number().optional(),
+  /** For how long the next failure would have stopped the cluster. Absent while it has a spare. */
+  noSpareMs: z.number().optional(),
   /** The cosigners that are too slow for the chains. Absent if there is none. */
   sick: z.array(sick).optional(),
   /** Who can sign its chains, by its view. Absent in no epoch. */

@@ -188,6 +188,20 @@ describe('what is sent', () => {
     expect(world.messages).toMatchObject([0, 1, 2].map((reminders) => ({ state: 'firing', wakes: true, reminders })));
   });
 
+  it('a reminder speaks of its own chain', async () => {
+    const both = ['one', 'two'].map((chainId) => finding('jailed', { chainId, cause: chainId }));
+    await world.pass(300, both.slice(0, 1));
+    await world.pass(90, both);
+    world.second += 87_000;
+    await world.pass(90, both);
+    expect(world.messages.map(({ chainIds, cause }) => [...chainIds, cause].join())).toEqual([
+      'one,one',
+      'two,two',
+      'one,one',
+      'two,two',
+    ]);
+  });
+
   it('misses are told although outages that are each too short always hide them', async () => {
     const rate = finding('miss-rate', { severity: 'warning', chainId: 'one', hiddenBy: 'an outage' });
     const outage = () =>

@@ -4,7 +4,7 @@ import { shellWord } from '@quorumsign/base';
 import { MISSED_IN_A_ROW_MIN } from '../../status/blocks-view.js';
 import { hiderAmong } from '../../status/findings.js';
 import { BEHIND_MAX, endpointWords, keepsUp, RPC_WARNING } from '../../status/on-chain.js';
-import type { Finding, OnChain } from '../../status/status-schema.js';
+import type { Finding } from '../../status/status-schema.js';
 import { eachChain, type Found, type RunningCheck } from '../check.js';
 import type { ChainFacts, RunningFacts } from './facts.js';
 
@@ -104,20 +104,13 @@ export function excuseToldMisses(findings: readonly Finding[], { chains, memory 
 }
 
 /** The misses since the validator came back into the set, and since its first vote after a hold or an outage. */
-function freshMisses({ live, seen, memory: { outageHeight } }: ChainFacts): number {
+function freshMisses({ live, memory: { outageHeight } }: ChainFacts): number {
   if (live === undefined) return 0;
   const { blocks, height } = live;
   const outageAt = outageHeight === undefined ? -1 : blocks.length - 1 - Number(BigInt(height ?? 0) - outageHeight);
   // Verdicts lag behind the chain, so the old signer's last votes may show only after a quick resume.
   const since = outageAt < 0 ? blocks : blocks.slice(outageAt).replace(/^[sn]{0,5}[m?]+/, '');
-  const misses = since.slice(since.lastIndexOf('o') + 1).split('m').length - 1;
-  // One that has watched for longer knows whether the blocks before this process had a pause or a message.
-  const isEldest = seen.every(({ onChain }) => watched(onChain) <= watched(seen[0]?.onChain));
-  return isEldest ? misses : Math.min(live.counts.missed, misses);
-}
-
-function watched(onChain: OnChain | undefined): number {
-  return Object.values(onChain?.counts ?? {}).reduce((sum, count) => sum + count, 0);
+  return since.slice(since.lastIndexOf('o') + 1).split('m').length - 1;
 }
 
 /** One finding for each chain, of this cosigner's own endpoints. */

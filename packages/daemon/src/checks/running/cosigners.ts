@@ -10,6 +10,8 @@ import { LOST_NODES, LOST_VOTES } from './votes.js';
 const OUTAGE_MS_MIN = 15_000;
 /** Enough for a reboot or an upgrade of one machine. */
 const NO_SPARE_MS = 900_000;
+/** A cosigner that keeps crashing is no spare. */
+const SPARE_MS_MIN = 60_000;
 const FIX_ENTRY = 'Fix what quorumsign config check names there, and run quorumsign config reload';
 const CURES: Readonly<Record<string, string>> = {
   disk: 'Check the volume of its home',
@@ -25,19 +27,12 @@ export const CANNOT_SIGN: RunningCheck = {
   code: 'cannot-sign',
   severity: 'critical',
   state: 'CANNOT SIGN',
-  hides: ['no-votes', ...LOST_VOTES, ...LOST_NODES, 'cosigner-away'],
+  hides: ['no-votes', ...LOST_VOTES, ...LOST_NODES, 'no-spare', 'cosigner-away'],
   next: 'Start the missing cosigners, or fix the network between them: docs/failures.md',
   run: cannotSign,
 };
 
 export const COSIGNER_CHECKS: readonly RunningCheck[] = [
-  {
-    /** For 15 minutes, so many cosigners have been away that the next failure stops the cluster. */
-    code: 'no-spare',
-    severity: 'critical',
-    next: 'Stop no other cosigner. Start the missing one, or replace it: docs/members.md#a-machine-is-gone',
-    run: noSpare,
-  },
   {
     /** A cosigner's `disk`, `cpu` or `link` is too slow, or it is `silent`: docs/failures.md#a-sick-cosigner */
     code: 'cosigner-sick',
@@ -65,6 +60,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
     code: 'cosigner-refused',
     severity: 'critical',
     kind: 'peer',
+    hides: ['no-spare'],
     next: 'Make sure that no copy of it runs, and give it a new home: docs/members.md#a-disk-is-gone',
     run: ({ own }) =>
       own.peers
@@ -74,6 +70,13 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
           cause: `${name} is refused, because it came back on an older disk`,
           next: `Replace it: quorumsign members change --renew ${name}`,
         })),
+  },
+  {
+    /** For 15 minutes, so many cosigners have been away that the next failure stops the cluster. */
+    code: 'no-spare',
+    severity: 'critical',
+    next: 'Stop no other cosigner. Start the missing one, or replace it: docs/members.md#a-machine-is-gone',
+    run: noSpare,
   },
   {
     /** A chain's setting, key share or port is unusable at one cosigner. */
@@ -154,7 +157,7 @@ function cannotSign({ own, canSign, memory }: RunningFacts): Found[] {
   if (canSign) return [];
   const { peers, threshold, unready, epoch } = own;
   // Elections that come and go raise no alert of their own, so they must not hide the lost votes.
-  const hiding = memory.note('cannot sign') < OUTAGE_MS_MIN ? { hides: ['cosigner-away'] } : {};
+  const hiding = memory.note('cannot sign') < OUTAGE_MS_MIN ? { hides: ['no-spare', 'cosigner-away'] } : {};
   const away = peers.filter(({ connected, fenced }) => !connected || fenced);
   const here = 1 + peers.length - away.length;
   const recover = `If fewer than ${threshold} cosigners still have their stores, you need quorumsign recover: see docs/recovery.md`;
@@ -168,19 +171,22 @@ function cannotSign({ own, canSign, memory }: RunningFacts): Found[] {
   return [{ ...hiding, cause: `CANNOT SIGN: ${why}`, next: `${doubt}${first}. ${recover}` }];
 }
 
-function noSpare({ own, others, memory }: RunningFacts): Found[] {
+function noSpare({ own, others, memory, nowMs }: RunningFacts): Found[] {
   const reached = [own, ...others.flatMap(({ status }) => status ?? [])].flatMap(({ peers }) => peers);
   const isHere = (name: string): boolean =>
     reached.some((peer) => peer.name === name && peer.connected && !peer.fenced) &&
     others.find((other) => other.name === name)?.status?.ready !== false;
   const away = own.peers.flatMap(({ name }) => (isHere(name) ? [] : name));
-  if (!own.ready || away.length === 0 || 1 + own.peers.length - away.length > own.threshold) return [];
-  const forMs = memory.note('no spare');
-  if (forMs < NO_SPARE_MS) return [];
+  if (nowMs - (memory.noSpare?.lastMs ?? 0) >= SPARE_MS_MIN) memory.noSpare = undefined;
+  if (own.epoch === 0 || away.length === 0 || 1 + own.peers.length - away.length > own.threshold) return [];
+  const forMs = Math.max(
+    nowMs - (memory.noSpare?.sinceMs ?? nowMs),
+    ...others.map(({ status }) => status?.noSpareMs ?? 0),
+  );
+  memory.noSpare = { sinceMs: nowMs - forMs, lastMs: nowMs };
+  if (!own.ready || forMs < NO_SPARE_MS) return [];
   return [
-    {
-      cause: `NO SPARE: the cluster has signed without ${away.join(' and ')} for ${ageInWords(forMs)}, and the next failure stops it`,
-    },
+    { cause: `NO SPARE for ${ageInWords(forMs)}: without ${away.join(' and ')}, the next failure stops the cluster` },
   ];
 }
 

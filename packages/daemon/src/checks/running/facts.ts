@@ -32,7 +32,7 @@ export interface Inside {
 export interface ChainFacts
   extends Omit<
     ChainJson,
-    'publicKey' | 'rotation' | 'round' | 'step' | 'resetNumber' | 'priority' | 'proposals' | 'refusals'
+    'publicKey' | 'rotation' | 'round' | 'step' | 'resetNumber' | 'priority' | 'proposals' | 'refusals' | 'outageHeight'
   > {
   /** What each cosigner says of it, this one first. */
   readonly seen: readonly Seen[];
@@ -95,7 +95,7 @@ export function runningFacts(
       validator,
       seen,
       core: cores.get(chain.chainId),
-      memory: memory.see({ chainId, pause, onChain, validator }),
+      memory: memory.see({ chainId, pause, onChain, validator }, seen),
       live: onChain && hasLiveEndpoint(onChain) ? onChain : undefined,
       signed,
       isFloor: seen.some(({ height, round }) => round === FLOOR_ROUND && height === String(signed)),

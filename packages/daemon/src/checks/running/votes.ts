@@ -20,6 +20,8 @@ export const LOST_VOTES: readonly string[] = [
 export const LOST_NODES: readonly string[] = ['no-node', 'node-away', 'relay-away'];
 /** A node that votes sends several requests for each block. */
 const SILENT_MS = 300_000;
+/** A node that stays away for longer is `node-away`. */
+const RESTART_MS = 60_000;
 
 export const VOTE_CHECKS: readonly RunningCheck[] = [
   {
@@ -165,16 +167,19 @@ function absentRelays(chain: ChainFacts): Found[] {
   });
 }
 
-/** The time runs from the last request at any cosigner, so neither a reconnect nor a restart begins it anew. */
+/** The time runs from the last request at any cosigner, and a reconnect does not begin it anew. */
 function silentNodes({ chainId, height, seen, memory }: ChainFacts, { nowMs, hearsAll }: RunningFacts): Found[] {
   const signedAgeMs = Math.min(...seen.map(({ progress }) => progress?.signed?.ageMs ?? Infinity));
   return nodesByAddress(seen).flatMap(([address, alike]) => {
     // A node that dials may keep a connection that it never uses.
-    if (!hearsAll || !alike.some(({ connected, standby }) => connected && standby !== undefined)) return [];
-    const servedForMs = nowMs - memory.servedMs.getOrInsert(address, nowMs);
-    const ages = alike.flatMap(({ askedAgeMs = 0 }) => askedAgeMs ?? []);
-    const silentMs = Math.min(servedForMs, ...ages);
-    if (silentMs - signedAgeMs < SILENT_MS) return [];
+    const isServed = alike.some(({ connected, standby }) => connected && standby !== undefined);
+    if (isServed) memory.nodes.getOrInsert(address, { servedMs: nowMs, quietSinceMs: nowMs }).servedMs = nowMs;
+    const node = memory.nodes.get(address);
+    if (node === undefined) return [];
+    const ages = alike.flatMap(({ connected, askedAgeMs = connected ? 0 : null }) => askedAgeMs ?? []);
+    node.quietSinceMs = Math.max(node.quietSinceMs, nowMs - Math.min(...ages));
+    const silentMs = nowMs - node.quietSinceMs;
+    if (!hearsAll || nowMs - node.servedMs > RESTART_MS || silentMs - signedAgeMs < SILENT_MS) return [];
     const cause = `${address} has asked for nothing for ${Math.floor(silentMs / 60_000)} min, and ${chainId} is at ${height}`;
     return { subject: address, cause };
   });
