@@ -94,9 +94,6 @@ export type RpcParams = Readonly<Record<string, string | boolean>>;
 /** `result` is the endpoint's word, and may have any shape. `endpoint` is its name. */
 export type RpcAnswer = { readonly result: unknown; readonly endpoint: string } | { readonly problem: string };
 
-/** The newest block that the endpoint has stored. */
-export type Tip = { readonly height: bigint; readonly endpoint: string } | { readonly problem: string };
-
 /** One endpoint's commit. Only `isSigned: true` is proven. */
 export type CommitAnswer =
   | {
@@ -130,8 +127,6 @@ export interface ChainWatch {
    * Members of the result above 128 KiB, such as `txs_results`, are left out.
    */
   request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer>;
-  /** Asks for the newest block right now, in the same way. */
-  readTip(chainId: string): Promise<Tip>;
   /** Asks the endpoint of this name. Without `height`: its newest commit. It never rejects. */
   readCommit(chainId: string, endpoint: string, height?: bigint): Promise<CommitAnswer>;
   /** Leaves no thread, timer or socket behind. */

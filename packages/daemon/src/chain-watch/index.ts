@@ -9,7 +9,6 @@ export type {
   RpcAnswer,
   RpcParams,
   SeenPrecommit,
-  Tip,
   WatchedChain,
 } from './chain-watch.js';
 export { RpcWatch } from './rpc-watch.js';

@@ -1,7 +1,7 @@
 /** Single questions of an operator or of a key rotation, beside the polling. None of them rejects. */
 
 import type { Clock } from '@quorumsign/base';
-import type { Block, CommitAnswer, Inclusion, RpcAnswer, RpcParams, Tip } from './chain-watch.js';
+import type { Block, CommitAnswer, Inclusion, RpcAnswer, RpcParams } from './chain-watch.js';
 import { absenceOf } from './ledger.js';
 import type { EndpointReader } from './rpc/endpoint-reader.js';
 import { isPassing, rpcFailed, troubleOf } from './trouble.js';
@@ -25,13 +25,6 @@ export interface Asked {
 export function request(asked: readonly Asked[], method: string, params: RpcParams, clock: Clock): Promise<RpcAnswer> {
   return firstAnswer(asked, clock, async ({ name, reader }) => ({
     result: withoutLargeMembers(await reader.client.call(method, params, RESULT_BYTES_MAX)),
-    endpoint: name,
-  }));
-}
-
-export function readTip(asked: readonly Asked[], clock: Clock): Promise<Tip> {
-  return firstAnswer(asked, clock, async ({ name, reader }) => ({
-    height: (await reader.commit()).height,
     endpoint: name,
   }));
 }

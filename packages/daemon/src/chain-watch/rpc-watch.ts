@@ -12,7 +12,6 @@ import type {
   CommitAnswer,
   RpcAnswer,
   RpcParams,
-  Tip,
   WatchedChain,
 } from './chain-watch.js';
 import type { AnswerTo, Questions } from './thread/messages.js';
@@ -80,10 +79,6 @@ export class RpcWatch implements ChainWatch {
 
   request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer> {
     return this.#call('request', [chainId, method, params]);
-  }
-
-  readTip(chainId: string): Promise<Tip> {
-    return this.#call('readTip', [chainId]);
   }
 
   readCommit(chainId: string, endpoint: string, height?: bigint): Promise<CommitAnswer> {

@@ -1,15 +1,14 @@
 /** The reading side of the watch: all chains. It runs in the thread, and takes time and endpoints as parameters. */
 
 import { ChainReader, type ChainReaderDeps } from './chain-reader.js';
-import type { Block, CommitAnswer, RpcAnswer, RpcParams, Tip, WatchedChain } from './chain-watch.js';
-import { readBlock, readCommit, readTip, request } from './questions.js';
+import type { Block, CommitAnswer, RpcAnswer, RpcParams, WatchedChain } from './chain-watch.js';
+import { readBlock, readCommit, request } from './questions.js';
 
 const TICK_MS = 500;
 
 export class Watcher {
   readonly #deps: ChainReaderDeps;
   readonly #chains = new Map<string, ChainReader>();
-  #cancelTick: () => void = () => {};
 
   constructor(deps: ChainReaderDeps) {
     this.#deps = deps;
@@ -34,10 +33,6 @@ export class Watcher {
     return request(this.#chains.get(chainId)?.askable() ?? [], method, params, this.#deps.clock);
   }
 
-  readTip(chainId: string): Promise<Tip> {
-    return readTip(this.#chains.get(chainId)?.askable() ?? [], this.#deps.clock);
-  }
-
   async readBlock(chainId: string, height: bigint): Promise<Block | { readonly problem: string }> {
     const chain = this.#chains.get(chainId);
     if (chain?.hasKeys === false) return { problem: `this cosigner has no key of ${chainId} yet` };
@@ -54,13 +49,8 @@ export class Watcher {
       : await readCommit(source.reader, height);
   }
 
-  stop(): void {
-    this.#cancelTick();
-    this.set([], 0);
-  }
-
   #tick(): void {
-    this.#cancelTick = this.#deps.clock.setTimer(TICK_MS, () => this.#tick());
+    this.#deps.clock.setTimer(TICK_MS, () => this.#tick());
     for (const chain of this.#chains.values()) chain.tick();
   }
 }

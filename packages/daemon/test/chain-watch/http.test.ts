@@ -225,7 +225,6 @@ describe('the watch', () => {
     await watch.firstLook(60_000);
     await vi.waitFor(() => expect(blocks).toHaveLength(20), PATIENCE);
     expect(await watch.blockAt(chainId, 3n)).toEqual({ height: 3n, inclusion: 'signed' });
-    expect(await watch.readTip(chainId)).toEqual({ height: 30n, endpoint: endpoints[0]?.name });
     expect(await watch.request(chainId, 'validators', { height: '3' })).toMatchObject({ result: { total: '4' } });
     await workers[0]?.terminate();
     expect(watch.view(chainId)?.endpoints[0]).toMatchObject({ state: 'failing', height: 30n });

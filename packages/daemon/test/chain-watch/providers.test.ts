@@ -141,9 +141,9 @@ it('a question goes to the current endpoint, and not to one that lags or only cl
   world.endpoint('lags').faults.staysAt = 25;
   world.endpoint('claims').faults.shift = 5;
   const { watcher } = await world.start(['lags', 'current', 'claims']);
-  const answer = watcher.readTip('mock-1');
+  const answer = watcher.request('mock-1', 'commit', {});
   await world.clock.advance(100);
-  expect(await answer).toEqual({ height: 30n, endpoint: 'current' });
+  expect(await answer).toMatchObject({ result: { signed_header: { header: { height: '30' } } }, endpoint: 'current' });
 });
 
 it('all cosigners tell a block that many missed from one that only the usual ones missed', async () => {

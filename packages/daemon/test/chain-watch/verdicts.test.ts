@@ -270,11 +270,11 @@ describe('the polls', () => {
     expect(['a', 'b'].map((name) => world.endpoint(name).calls.length)).toEqual([1, 5]);
   });
 
-  it('leave no timer after the stop', async () => {
+  it('leave only the timer of the tick when their chain is gone', async () => {
     const world = new World();
-    (await world.start()).watcher.stop();
+    (await world.start()).watcher.set([], 0);
     await world.clock.advance(10);
-    expect(world.clock.timers).toBe(0);
+    expect(world.clock.timers).toBe(1);
   });
 });
 
@@ -287,13 +287,18 @@ describe('a single question', () => {
     world.chain.add();
     const answers = Promise.all([
       watcher.request('mock-1', 'block_results', { height: '7' }),
-      watcher.readTip('mock-1'),
+      watcher.request('mock-1', 'commit', {}),
       watcher.request('mock-1', 'unknown', {}),
     ]);
     await world.clock.advance(5000);
     expect(await answers).toEqual([
       { result: { height: '7' }, endpoint: 'c' },
-      { height: 31n, endpoint: 'b' },
+      {
+        result: expect.objectContaining({
+          signed_header: expect.objectContaining({ header: expect.objectContaining({ height: '31' }) }),
+        }),
+        endpoint: 'b',
+      },
       { problem: expect.stringContaining('a: it answers /unknown with the error -32603') },
     ]);
   });

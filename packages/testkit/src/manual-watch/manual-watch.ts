@@ -11,7 +11,6 @@ import type {
   RpcAnswer,
   RpcParams,
   SeenPrecommit,
-  Tip,
   WatchedChain,
 } from '@quorumsign/daemon/chain-watch';
 
@@ -85,13 +84,6 @@ export class ManualChainWatch implements ChainWatch {
 
   async request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer> {
     return this.onRequest(chainId, method, params);
-  }
-
-  async readTip(chainId: string): Promise<Tip> {
-    const live = this.view(chainId)?.endpoints.find(({ state }) => state === 'live');
-    return live?.height === undefined
-      ? { problem: 'no RPC endpoint answers' }
-      : { height: live.height, endpoint: live.name };
   }
 
   async readCommit(): Promise<CommitAnswer> {

@@ -7,7 +7,7 @@ import type { News } from '../views.js';
 import type { Watcher } from '../watcher.js';
 
 /** The questions that the reading side answers. None rejects. */
-export type Questions = Pick<Watcher, 'request' | 'readTip' | 'readBlock' | 'readCommit'>;
+export type Questions = Pick<Watcher, 'request' | 'readBlock' | 'readCommit'>;
 
 export type AnswerTo<Name extends keyof Questions> = Awaited<ReturnType<Questions[Name]>>;
 
