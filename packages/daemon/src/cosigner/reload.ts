@@ -16,23 +16,10 @@ export const FIXED_SETTINGS: readonly [string, (config: CosignerConfig) => unkno
   ['signing.deadline', (config) => config.deadlineMs],
 ];
 
-/**
- * Compares two configurations.
- *
- * @param hasKey - whether this cosigner has a share of a chain
- * @returns the changes that need a restart, in words; empty if the new configuration can be applied
- *   now
- */
-export function reloadProblems(
-  before: CosignerConfig,
-  after: CosignerConfig,
-  hasKey: (chainId: string) => boolean,
-): string[] {
+/** @returns the changes that need a restart, in words; empty if the new configuration can be applied now */
+export function reloadProblems(before: CosignerConfig, after: CosignerConfig): string[] {
   const changed = FIXED_SETTINGS.filter(([, part]) => JSON.stringify(part(before)) !== JSON.stringify(part(after)));
-  return [
-    ...changed.map(([name]) => `${name} changed`),
-    ...after.chains.flatMap((chain) => keylessProblem(before, chain, hasKey) ?? []),
-  ];
+  return changed.map(([name]) => `${name} changed`);
 }
 
 /** For a chain that waits for its key, and whose entry no longer says so. */

@@ -116,7 +116,7 @@ export class ServedChains {
 
   #assertReloadable(config: CosignerConfig, blame: Blame): void {
     const hasKey = (chainId: string): boolean => this.#hasKey(chainId);
-    const fixed = reloadProblems(this.#config, { ...config, chains: [] }, hasKey);
+    const fixed = reloadProblems(this.#config, config);
     if (fixed.length > 0)
       throw new Error(`${fixed.join('; ')}: restart this cosigner to apply it; nothing was changed`);
     for (const chain of config.chains) {

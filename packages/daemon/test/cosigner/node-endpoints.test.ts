@@ -10,7 +10,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { nodeEndpoint } from '../../../home/src/config/node-entry.js';
 import type { CosignerConfig } from '../../src/cosigner/config.js';
 import { NodeEndpoints } from '../../src/cosigner/node-endpoints.js';
-import { chainChanges, reloadProblems } from '../../src/cosigner/reload.js';
+import { chainChanges, keylessProblem, reloadProblems } from '../../src/cosigner/reload.js';
 
 type Chain = CosignerConfig['chains'][number];
 
@@ -167,7 +167,7 @@ describe('a reload', () => {
   it('applies new chains, nodes, limits, floors and certificates', () => {
     const limits = { ...DEFAULT_LIMITS, heightJump: 5 };
     const chains = [{ ...chain('one', [listen]), limits }, chain('two', [])];
-    expect(reloadProblems(config, { ...config, chains, tls: { ...config.tls, caPem: 'x' } }, () => true)).toEqual([]);
+    expect(reloadProblems(config, { ...config, chains, tls: { ...config.tls, caPem: 'x' } })).toEqual([]);
   });
 
   it('names changed limits and floors, and new chains', () => {
@@ -187,16 +187,16 @@ describe('a reload', () => {
 
   it('takes a configuration without a chain, and names that chain', () => {
     const without = { ...config, chains: [] };
-    expect(reloadProblems(config, without, () => true)).toEqual([]);
+    expect(reloadProblems(config, without)).toEqual([]);
     expect(chainChanges(config, without)).toEqual(['chain one removed']);
   });
 
   it('refuses to take "key: generate" from a chain without a key, and from no other', () => {
     const before = { ...config, chains: [{ ...chain('one', []), generatesKey: true }] };
-    expect(reloadProblems(before, config, () => false)).toEqual([
+    expect(keylessProblem(before, chain('one', []), () => false)).toBe(
       'chain one has no key yet, and "key: generate" is gone',
-    ]);
-    expect(reloadProblems(before, config, () => true)).toEqual([]);
+    );
+    expect(keylessProblem(before, chain('one', []), () => true)).toBeUndefined();
   });
 
   const refused: [string, Partial<CosignerConfig>, string][] = [
@@ -207,7 +207,7 @@ describe('a reload', () => {
     ['another deadline', { deadlineMs: 1 }, 'signing.deadline changed'],
   ];
   it.each(refused)('refuses %s', (_name, change, problem) => {
-    expect(reloadProblems(config, { ...config, ...change }, () => true)).toEqual([problem]);
+    expect(reloadProblems(config, { ...config, ...change })).toEqual([problem]);
   });
 });
 
