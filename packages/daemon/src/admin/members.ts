@@ -120,9 +120,7 @@ export function memberCommands(
 const TEXTS = new WeakMap<EpochChange, string>();
 
 function textOf(change: EpochChange): string {
-  const text = TEXTS.get(change) ?? encodeChange(change);
-  TEXTS.set(change, text);
-  return text;
+  return TEXTS.getOrInsertComputed(change, encodeChange);
 }
 
 function membersJson(

@@ -23,8 +23,7 @@ export class Watcher {
       this.#chains.delete(chainId);
     }
     for (const chain of chains) {
-      const reader = this.#chains.get(chain.chainId) ?? new ChainReader(chain.chainId, this.#deps);
-      this.#chains.set(chain.chainId, reader);
+      const reader = this.#chains.getOrInsertComputed(chain.chainId, (id) => new ChainReader(id, this.#deps));
       reader.set(chain, serial);
     }
   }

@@ -64,12 +64,10 @@ export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
   }
 
   #tallyOf(chainId: string): Tally {
-    const tally = this.#tallies.get(chainId) ?? {
+    return this.#tallies.getOrInsertComputed(chainId, () => ({
       counts: { signed: 0, nil: 0, missed: 0, outside: 0 },
       run: undefined,
-    };
-    this.#tallies.set(chainId, tally);
-    return tally;
+    }));
   }
 }
 

@@ -158,9 +158,10 @@ export class SilenceWatch {
   }
 
   #watchOf(chainId: string): SilenceFacts {
-    const watch = this.#chains.get(chainId) ?? new SilenceFacts(new RequestRecord(), this.#deps.clock.nowMs());
-    this.#chains.set(chainId, watch);
-    return watch;
+    return this.#chains.getOrInsertComputed(
+      chainId,
+      () => new SilenceFacts(new RequestRecord(), this.#deps.clock.nowMs()),
+    );
   }
 }
 

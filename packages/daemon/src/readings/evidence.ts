@@ -103,15 +103,13 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
   }
 
   #lookBackOf(chainId: string): LookBack {
-    const lookBack =
-      this.#lookBacks.get(chainId) ??
+    const create = (): LookBack =>
       new LookBack({
         nowMs: () => performance.now(),
         read: (endpoint, height, done) => void this.#readCommit(chainId, endpoint, height).then(done),
         changed: () => this.changed(chainId),
       });
-    this.#lookBacks.set(chainId, lookBack);
-    return lookBack;
+    return this.#lookBacks.getOrInsertComputed(chainId, create);
   }
 
   async #readCommit(chainId: string, endpoint: string, height: bigint | undefined): Promise<CommitShown> {

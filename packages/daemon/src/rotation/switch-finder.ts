@@ -71,8 +71,7 @@ export class SwitchFinder implements SwitchLookout {
     const record = this.#searchedFor(chainId);
     if (record === undefined || height > (this.tip(chainId) ?? height) + AHEAD_MAX) return;
     const search = this.#searchOf(record);
-    const vote = search.votes.get(height) ?? { tries: 0, isRead: false };
-    search.votes.set(height, vote);
+    const vote = search.votes.getOrInsert(height, { tries: 0, isRead: false });
     for (const old of [...search.votes.keys()].slice(0, -2)) search.votes.delete(old);
     const isOver = hasSwitched(record, height + 1n);
     if (isOver || height < 2n || vote.isRead || vote.tries >= RESULTS_TRIES_MAX || search.isReadingResults) return;
