@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { sleepAmong } from '../waits.js';
 import type {
   Block,
   ChainView,
@@ -59,15 +60,7 @@ export class RpcWatch implements ChainWatch {
 
   firstLook(msMax: number): Promise<void> {
     if (this.#views.haveLooked) return Promise.resolve();
-    return new Promise((resolve) => {
-      const end = (): void => {
-        cancel();
-        this.#lookers.delete(end);
-        resolve();
-      };
-      const cancel = this.#deps.clock.setTimer(msMax, end);
-      this.#lookers.add(end);
-    });
+    return sleepAmong(this.#deps.clock, msMax, this.#lookers);
   }
 
   async blockAt(chainId: string, height: bigint): Promise<Block | { readonly problem: string }> {

@@ -13,6 +13,7 @@ import type { Answered } from '../status/cluster-view.js';
 import { highest, INCLUSIONS } from '../status/on-chain.js';
 import type { ChainJson, StatusJson } from '../status/status-schema.js';
 import { whyNoVotesAreDue } from '../status/validator-view.js';
+import { within } from '../waits.js';
 
 /** `explain` waits 15 s for everything. */
 const READ_MS_MAX = 6000;
@@ -97,14 +98,11 @@ export async function askForBlock(
 /** Asks this cosigner's own endpoints. */
 export async function readBlock({ chain, height }: Height, { watch, clock, status }: BlockDeps): Promise<BlockReport> {
   if (watch.view(chain) === undefined) return { inclusion: null, problem: 'it has no RPC endpoint for this chain' };
-  let cancel = (): void => {};
-  const late = new Promise<{ readonly problem: string }>((resolve) => {
-    cancel = clock.setTimer(READ_MS_MAX, () => resolve({ problem: 'the RPC endpoints did not answer in time' }));
-  });
-  const [block, commit] = await Promise.all([
-    Promise.race([watch.blockAt(chain, BigInt(height)), late]),
-    Promise.race([watch.request(chain, 'commit', { height }), late]),
-  ]).finally(() => cancel());
+  const late = { problem: 'the RPC endpoints did not answer in time' };
+  const [block = late, commit = late] = await Promise.all([
+    within(clock, READ_MS_MAX, watch.blockAt(chain, BigInt(height))),
+    within(clock, READ_MS_MAX, watch.request(chain, 'commit', { height })),
+  ]);
   const own = status().chains.find(({ chainId }) => chainId === chain);
   if ('problem' in block) return { inclusion: null, problem: block.problem, ...haltBefore(BigInt(height), own) };
   const standing = block.inclusion === 'outside' ? whyNoVotesAreDue(own?.validator) : undefined;

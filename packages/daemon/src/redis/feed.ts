@@ -5,6 +5,7 @@
 
 import { type Clock, FORMATS } from '@quorumsign/base';
 import { HistoryTail, historyName, type Line, type Place, parseEntry } from '@quorumsign/home/history';
+import { within } from '../waits.js';
 import type { RedisClient } from './connection.js';
 import { fieldOf, orderOf, type Signed } from './signed.js';
 import { ADD, keysOf, type StreamOptions } from './stream.js';
@@ -71,13 +72,7 @@ export class HistoryFeed {
     this.#isClosed = true;
     this.#cancelTimer?.();
     this.#cancelLook();
-    await new Promise<void>((resolve) => {
-      const cancel = this.#deps.clock.setTimer(msMax, resolve);
-      void this.#send().then(() => {
-        cancel();
-        resolve();
-      });
-    });
+    await within(this.#deps.clock, msMax, this.#send());
     this.#deps.client.close();
   }
 

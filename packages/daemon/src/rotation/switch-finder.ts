@@ -14,6 +14,7 @@ import { type SwitchRecord, switchHeightOf } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/home/keystore';
 import type { ChainWatch } from '../chain-watch/chain-watch.js';
 import type { SwitchLookout } from '../cosigner/node-keys.js';
+import { within } from '../waits.js';
 import { readUpdates, readValidators } from './read-validators.js';
 import type { SwitchHeights } from './switch-heights.js';
 import { UPDATE_DELAY } from './switch-words.js';
@@ -97,7 +98,7 @@ export class SwitchFinder implements SwitchLookout {
       search.last = { atMs: this.#deps.clock.nowMs(), height: found };
       search.reading = undefined;
     });
-    await this.#wait(waitMsMax(this.#deps.watch.view(chainId)?.isNeeded), search.reading);
+    await within(this.#deps.clock, waitMsMax(this.#deps.watch.view(chainId)?.isNeeded), search.reading);
   }
 
   /** @returns the height of the last set that was read */
@@ -112,7 +113,7 @@ export class SwitchFinder implements SwitchLookout {
       if (set.addresses.has(next)) this.#found(record, set.height, 'next', set.endpoint);
       else if (set.addresses.has(addressOf(old))) this.#found(record, set.height, 'old', set.endpoint);
       if (set.height >= wanted || tries === SET_TRIES_MAX) return set.height;
-      await this.#wait(AGAIN_MS);
+      await new Promise<void>((resolve) => this.#deps.clock.setTimer(AGAIN_MS, resolve));
     }
   }
 
@@ -140,13 +141,6 @@ export class SwitchFinder implements SwitchLookout {
   #fresh(search: Search | undefined): Search['last'] {
     const last = search?.last;
     return last !== undefined && this.#deps.clock.nowMs() - last.atMs < FRESH_MS ? last : undefined;
-  }
-
-  #wait(msMax: number, until?: Promise<void>): Promise<void> {
-    return new Promise((resolve) => {
-      const cancel = this.#deps.clock.setTimer(msMax, resolve);
-      void until?.then(cancel).then(resolve);
-    });
   }
 }
 

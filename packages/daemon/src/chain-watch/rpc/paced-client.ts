@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from '@quorumsign/base';
+import { sleepAmong } from '../../waits.js';
 import type { RpcParams } from '../chain-watch.js';
 import { mayBeRateLimit, rpcFailed, type Trouble, troubleOf } from '../trouble.js';
 import type { RpcClient } from './rpc-client.js';
@@ -40,7 +41,7 @@ export class PacedClient implements RpcClient {
   async call(method: string, params: RpcParams, bytesMax?: number): Promise<unknown> {
     for (let tries = 1; ; tries++) {
       const waitMs = this.#takeTurn();
-      if (waitMs > 0) await this.#wait(waitMs);
+      if (waitMs > 0) await sleepAmong(this.#clock, waitMs, this.#waiting);
       const sentMs = this.#clock.nowMs();
       try {
         const result = await this.#client.call(method, params, bytesMax);
@@ -81,17 +82,5 @@ export class PacedClient implements RpcClient {
     }
     this.#lastRefusal = refusal;
     this.#freeMs = Math.max(this.#freeMs, nowMs + (refusal.retryMs ?? this.#gapMs));
-  }
-
-  #wait(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        cancel();
-        this.#waiting.delete(wake);
-        resolve();
-      };
-      const cancel = this.#clock.setTimer(ms, wake);
-      this.#waiting.add(wake);
-    });
   }
 }

@@ -3,6 +3,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Clock, Logger } from '@quorumsign/base';
 import type { AddressBook } from '@quorumsign/net/dial';
+import { within } from '../../waits.js';
 import type { News } from '../views.js';
 import type { AnswerTo, FromThread, Questions, ToThread } from './messages.js';
 
@@ -61,18 +62,12 @@ export class WatchThread {
     msMax: number,
   ): Promise<AnswerTo<Name> | undefined> {
     if (this.#isEnded || this.#calls.size >= CALLS_MAX) return Promise.resolve(undefined);
-    return new Promise((resolve) => {
-      const id = ++this.#lastId;
-      const end = (value: unknown): void => {
-        cancel();
-        this.#calls.delete(id);
-        // The thread has called the method of that name.
-        resolve(value as AnswerTo<Name> | undefined);
-      };
-      const cancel = this.#deps.clock.setTimer(msMax, () => end(undefined));
-      this.#calls.set(id, end);
-      this.tell({ kind: 'call', id, name, args });
-    });
+    const id = ++this.#lastId;
+    const answer = new Promise((resolve) => this.#calls.set(id, resolve));
+    this.tell({ kind: 'call', id, name, args });
+    const inTime = within(this.#deps.clock, msMax, answer).finally(() => this.#calls.delete(id));
+    // The thread has called the method of that name.
+    return inTime as Promise<AnswerTo<Name> | undefined>;
   }
 
   async stop(): Promise<void> {
