@@ -14,7 +14,7 @@ import {
   SERVICES,
 } from '@quorumsign/home';
 import { z } from 'zod';
-import { statusSchema } from '../status/status-schema.js';
+import { height, statusSchema } from '../status/status-schema.js';
 
 const word = z.string().max(300);
 const pem = z.string().max(64 * 1024);
@@ -85,10 +85,7 @@ const status = z.object({
       z.object({
         chainId: word,
         address: word.nullable(),
-        height: z
-          .string()
-          .regex(/^\d{1,19}$/)
-          .nullish(),
+        height: height.nullish(),
         round: z.int().nullish(),
         step: z.enum(['proposal', 'prevote', 'precommit']).nullish(),
         resetNumber: z.int().optional(),

@@ -111,13 +111,10 @@ export class RpcWatch implements ChainWatch {
   }
 
   #start(): WatchThread {
-    const { clock, logger, addressBook, started } = this.#deps;
+    const { clock, logger } = this.#deps;
     const startedMs = clock.nowMs();
     return new WatchThread({
-      clock,
-      logger,
-      addressBook,
-      started,
+      ...this.#deps,
       news: (news, waitedMs) => {
         this.#views.take(news, waitedMs);
         this.#wakeLookers();

@@ -81,13 +81,12 @@ export class CoreEvents {
         logger.error({ peer: event.peer, reason: event.reason }, 'peer refused');
         return;
       case 'bad-frame':
-        this.#fromPeers.say(
-          'error',
-          event.peer,
-          { peer: event.peer, reason: event.reason },
-          event.isNewer ? NEWER_PEER : 'bad frame',
-        );
+      case 'bad-ceremony': {
+        const what = event.kind === 'bad-frame' ? 'bad frame' : 'bad message in the change of epoch';
+        const { peer, reason, isNewer } = event;
+        this.#fromPeers.say('error', peer, { peer, reason }, isNewer ? NEWER_PEER : what);
         return;
+      }
       case 'waits':
         this.#fromPeers.say(
           'warn',
@@ -106,14 +105,6 @@ export class CoreEvents {
           event.peer,
           { peer: event.peer, epoch: event.epoch || 'the first' },
           'peer is in another epoch',
-        );
-        return;
-      case 'bad-ceremony':
-        this.#fromPeers.say(
-          'error',
-          event.peer,
-          { peer: event.peer, reason: event.reason },
-          event.isNewer ? NEWER_PEER : 'bad message in the change of epoch',
         );
         return;
       case 'signed':

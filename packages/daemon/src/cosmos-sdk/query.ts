@@ -2,6 +2,7 @@
 
 import { Problem } from '@quorumsign/base';
 import { z } from 'zod';
+import { height as heightText } from '../status/status-schema.js';
 
 /** One JSON-RPC call to any endpoint of the chain. It must end, and must not reject. */
 export type Request = (
@@ -25,10 +26,7 @@ const resultSchema = z.object({
     codespace: z.string().default(''),
     log: z.string().default(''),
     value: z.string().max(VALUE_CHARACTERS_MAX).nullish(),
-    height: z
-      .string()
-      .regex(/^[0-9]{1,19}$/)
-      .default('0'),
+    height: heightText.default('0'),
   }),
 });
 

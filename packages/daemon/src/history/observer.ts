@@ -1,7 +1,7 @@
 /** Passes the events of a cosigner to the metrics, the history and the health checks. */
 
 import type { HistoryEvent, RequestEvent } from '@quorumsign/home/history';
-import { type Hrs, parseSignBytes, SignStateError } from '@quorumsign/sign-state';
+import { type Hrs, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { CosignerObserver, ObservedRequest } from '../cosigner/config.js';
 import type { Failure } from '../health/request-record.js';
 import type { RequestWatch } from '../health/request-watch.js';
@@ -100,12 +100,9 @@ function hrsOf({ height, round, step }: Omit<RequestEvent, 'kind'>): Hrs {
 /** @returns undefined for raw bytes, and for bytes that are no vote or proposal */
 function describe({ chainId, node, signBytes, latencyMs }: ObservedRequest): Omit<RequestEvent, 'kind'> | undefined {
   if (signBytes === undefined) return undefined;
-  try {
-    const { height, round, step } = parseSignBytes(signBytes);
-    const bytes = Buffer.from(signBytes).toString('base64');
-    return { chain: chainId, height: height.toString(), round, step, node, ms: Math.round(latencyMs), bytes };
-  } catch (error) {
-    if (error instanceof SignStateError) return undefined;
-    throw error;
-  }
+  const message = tryParseSignBytes(signBytes);
+  if (message === undefined) return undefined;
+  const { height, round, step } = message;
+  const bytes = Buffer.from(signBytes).toString('base64');
+  return { chain: chainId, height: height.toString(), round, step, node, ms: Math.round(latencyMs), bytes };
 }

@@ -135,30 +135,21 @@ async function renderInPieces(registry: Registry, latency: LatencyHistogram): Pr
 }
 
 function createCounters(registry: Registry) {
-  const registers = [registry];
+  const counter = (name: string, help: string, ...labelNames: string[]): Counter<string> =>
+    new Counter({ name, help, labelNames, registers: [registry] });
   return {
-    results: new Counter({
-      name: 'quorumsign_sign_results_total',
-      help: 'Requests by outcome: signed, denied by a rule, failed because no quorum answered in time or the node gave up',
-      labelNames: ['chain', 'result'],
-      registers,
-    }),
-    leaderChanges: new Counter({
-      name: 'quorumsign_leader_changes_total',
-      help: 'Times that another cosigner became leader',
-      registers,
-    }),
-    badShares: new Counter({
-      name: 'quorumsign_bad_shares_total',
-      help: 'Signature shares that did not verify, by the cosigner they came from',
-      labelNames: ['culprit'],
-      registers,
-    }),
-    hedges: new Counter({
-      name: 'quorumsign_hedges_total',
-      help: 'Requests for which a second set of signers was asked',
-      labelNames: ['chain'],
-      registers,
-    }),
+    results: counter(
+      'quorumsign_sign_results_total',
+      'Requests by outcome: signed, denied by a rule, failed because no quorum answered in time or the node gave up',
+      'chain',
+      'result',
+    ),
+    leaderChanges: counter('quorumsign_leader_changes_total', 'Times that another cosigner became leader'),
+    badShares: counter(
+      'quorumsign_bad_shares_total',
+      'Signature shares that did not verify, by the cosigner they came from',
+      'culprit',
+    ),
+    hedges: counter('quorumsign_hedges_total', 'Requests for which a second set of signers was asked', 'chain'),
   };
 }

@@ -69,7 +69,7 @@ const signers = z.object({
   groups: z.array(z.object({ members: names, chainIds: z.array(text).max(GROUPED_MAX) })).max(GROUPED_MAX),
 });
 
-const height = z.string().regex(/^[0-9]{1,19}$/);
+export const height = z.string().regex(/^[0-9]{1,19}$/);
 
 const ms = z.number().nonnegative();
 
