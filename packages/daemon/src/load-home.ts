@@ -4,14 +4,19 @@
  * signature.
  */
 
-import { type Config, checkCertificates, homePaths, membersOf, nodeEndpoint } from '@quorumsign/home';
+import {
+  type Config,
+  type ConfiguredHome,
+  checkCertificates,
+  homePaths,
+  membersOf,
+  nodeEndpoint,
+} from '@quorumsign/home';
 import type { TlsIdentity } from '@quorumsign/net/pki';
 import { floorMark } from '@quorumsign/sign-state';
 import type { CosignerConfig } from './cosigner/config.js';
 
-interface LoadHomeOptions {
-  readonly home: string;
-  readonly config: Config;
+interface LoadHomeOptions extends ConfiguredHome {
   readonly now: Date;
 }
 

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { ChainView } from '../chain-watch/chain-watch.js';
 import type { Other } from '../peer-questions/others.js';
 import { awaitQuiet, type QuietDeps } from '../readings/await-quiet.js';
+import type { OwnChain } from '../status/own-status.js';
 import type { StatusJson } from '../status/status-schema.js';
 import { whyNoVotesAreDue } from '../status/validator-view.js';
 import { isOvertaken } from './overtaken.js';
@@ -113,10 +114,7 @@ function viewEvidence(view: ChainView | undefined): ChainEvidence {
   return { tip: heights.sort((a, b) => Number(b - a))[0], isNeeded: view?.isNeeded, isActive: view?.isActive };
 }
 
-function statusOf(
-  chainId: string,
-  { cosigner }: OrderDeps,
-): ReturnType<OrderDeps['cosigner']['status']>['chains'][number] | undefined {
+function statusOf(chainId: string, { cosigner }: OrderDeps): OwnChain | undefined {
   return cosigner.status().chains.find((each) => each.chainId === chainId);
 }
 

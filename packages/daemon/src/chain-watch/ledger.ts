@@ -6,6 +6,7 @@
  * chain's height, because its time is signed. So one endpoint with absurd heights moves nothing.
  */
 
+import type { DatedHeight } from '@quorumsign/core';
 import type { Block, Inclusion } from './chain-watch.js';
 import {
   type Absence,
@@ -43,20 +44,15 @@ export interface LedgerDeps extends Clocks {
   restarted(): void;
 }
 
-interface Point {
-  readonly height: bigint;
-  readonly timeMs: number;
-}
-
 export class Ledger {
   /** The middle one of the endpoints' block times. */
   blockMs: number | undefined;
   readonly #deps: LedgerDeps;
   readonly #proven = new Recent<bigint, 'signed' | 'nil'>(PROVEN_MAX);
   /** The newest verified precommit. */
-  #proof: Point | undefined;
+  #proof: DatedHeight | undefined;
   /** Where the endpoints were last agreed to be. */
-  #middle: Point | undefined;
+  #middle: DatedHeight | undefined;
   /** The last height that is done. */
   #cursor: bigint | undefined;
   /** Blocks up to it are old. An old signature may come before any endpoint's height, and does not set it. */
@@ -170,12 +166,12 @@ export class Ledger {
     return this.#proven.get(height) ?? absenceOf(claims.map(({ absence }) => absence)) ?? 'unknown';
   }
 
-  #freshProof(): Point | undefined {
+  #freshProof(): DatedHeight | undefined {
     const proof = this.#proof;
     return proof !== undefined && this.#deps.wallMs() - proof.timeMs <= recentMs(this.blockMs) ? proof : undefined;
   }
 
-  #isAbove(point: Point | undefined, height: bigint | undefined): boolean {
+  #isAbove(point: DatedHeight | undefined, height: bigint | undefined): boolean {
     if (point === undefined || height === undefined) return false;
     return height > ceiling(point.height, this.#deps.wallMs() - point.timeMs, this.blockMs);
   }

@@ -1,7 +1,7 @@
 /** What one endpoint has said, and the times by which it is judged. */
 
 import type { Clock } from '@quorumsign/base';
-import type { EndpointState } from './chain-watch.js';
+import type { EndpointState, SeenPrecommit } from './chain-watch.js';
 import type { Trouble } from './trouble.js';
 
 /** At the start, this many commits below the newest one are read. */
@@ -20,11 +20,7 @@ export interface Clocks {
   wallMs(): number;
 }
 
-export interface Precommit {
-  readonly publicKey: Uint8Array;
-  readonly signBytes: Uint8Array;
-  readonly signature: Uint8Array;
-}
+export type Precommit = Pick<SeenPrecommit, 'publicKey' | 'signBytes' | 'signature'>;
 
 /** Only `ValidatorKeys.verify` makes one. */
 export interface VerifiedPrecommit extends Precommit {

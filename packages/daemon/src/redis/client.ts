@@ -6,7 +6,7 @@
 
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { parseHostPort } from '@quorumsign/base';
+import { type HostPort, parseHostPort } from '@quorumsign/base';
 import { Cluster, Redis, type RedisOptions, SentinelConnector } from 'ioredis';
 import type { RedisSettings } from './settings.js';
 
@@ -21,15 +21,10 @@ const RETRY_MS_MAX = 5000;
 const PORT = 6379;
 const SENTINEL_PORT = 26379;
 
-interface Place {
-  readonly host: string;
-  readonly port: number;
-}
-
 /** Begins to connect. @param watch - gets each connection to a Sentinel */
 export function createClient(settings: RedisSettings, watch: (sentinel: Redis) => void): Redis | Cluster {
   const { urls, sentinel, cluster, username, password, sentinelPassword, ca, certificate, key } = settings;
-  const places = urls.map((text): Place => {
+  const places = urls.map((text): HostPort => {
     const { hostname, port } = new URL(text);
     return {
       host: hostname.replace(/^\[|\]$/g, ''),
@@ -37,7 +32,7 @@ export function createClient(settings: RedisSettings, watch: (sentinel: Redis) =
     };
   });
   const tls = isTls(urls) ? { ca, cert: certificate, key } : undefined;
-  const withTls = (place: Place) => ({ ...place, tls: tls && { ...tls, ...serverNameOf(place) } });
+  const withTls = (place: HostPort) => ({ ...place, tls: tls && { ...tls, ...serverNameOf(place) } });
   const options = {
     username,
     password,
@@ -100,12 +95,12 @@ function isTls([first]: readonly string[]): boolean {
 }
 
 /** RFC 6066, section 3: no IP address, and no dot at the end. */
-function serverNameOf({ host }: Place): { readonly servername?: string } {
+function serverNameOf({ host }: HostPort): { readonly servername?: string } {
   return isIP(host) === 0 ? { servername: host.replace(/\.$/, '') } : {};
 }
 
 /** @param address - `HOST:PORT`, where an IPv6 address has no brackets */
-export function parsePlace(address: string): Place {
+export function parsePlace(address: string): HostPort {
   const parsed = parseHostPort(address, 'any');
   // The library expects no error here. It reports one when it connects.
   return 'problem' in parsed ? { host: address, port: Number.NaN } : parsed;
@@ -116,17 +111,21 @@ export function parsePlace(address: string): Place {
  * private method that connects to one.
  */
 function connectorWith(
-  tlsOf: (place: Place) => ConnectionOptions | undefined,
+  tlsOf: (place: HostPort) => ConnectionOptions | undefined,
   watch: (sentinel: Redis) => void,
 ): NonNullable<RedisOptions['Connector']> {
   const connect: unknown = Reflect.get(SentinelConnector.prototype, 'connectToSentinel');
   if (typeof connect !== 'function') throw new Error('this version of ioredis connects to Sentinels in another way');
   class Connector extends SentinelConnector {}
-  Reflect.set(Connector.prototype, 'connectToSentinel', function (this: Connector, place: Place, more?: RedisOptions) {
-    const sentinel: Redis = Reflect.apply(connect, this, [place, { ...more, tls: tlsOf(place) }]);
-    watch(sentinel);
-    return sentinel;
-  });
+  Reflect.set(
+    Connector.prototype,
+    'connectToSentinel',
+    function (this: Connector, place: HostPort, more?: RedisOptions) {
+      const sentinel: Redis = Reflect.apply(connect, this, [place, { ...more, tls: tlsOf(place) }]);
+      watch(sentinel);
+      return sentinel;
+    },
+  );
   // The library declares the argument as unknown, and passes its options.
   return Connector as NonNullable<RedisOptions['Connector']>;
 }

@@ -1,17 +1,11 @@
 /** What a cosigner and its Redis thread say to each other. */
 
+import type { HistoryFeedOptions } from './feed.js';
 import type { RedisSettings } from './settings.js';
 import type { Signed, SignedBy } from './signed.js';
-import type { StreamOptions } from './stream.js';
 
-export interface RedisThreadOptions extends StreamOptions {
+export interface RedisThreadOptions extends HistoryFeedOptions {
   readonly settings: RedisSettings;
-  /** The folder of the history. */
-  readonly directory: string;
-  /** Redis removes the oldest events above about this number. */
-  readonly maxLength: number;
-  /** When this process opened the history. */
-  readonly openedAt: Date;
 }
 
 export type ToThread =

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock as clock, messageOf } from '@quorumsign/base';
-import { type Config, type ConfiguredHome, openNames, readEndpoints } from '@quorumsign/home';
+import { type ConfiguredHome, openNames, readEndpoints } from '@quorumsign/home';
 import { z } from 'zod';
 import type { ChainWatch } from '../chain-watch/chain-watch.js';
 import { PacedClient } from '../chain-watch/rpc/paced-client.js';
@@ -61,9 +61,7 @@ const commitSchema = z.object({
   signed_header: z.object({ header: z.object({ chain_id: z.string(), time: z.iso.datetime({ offset: true }) }) }),
 });
 
-export interface SetQuestion {
-  readonly home: string;
-  readonly config: Config;
+export interface SetQuestion extends ConfiguredHome {
   readonly chainId: string;
   /** The addresses of the two keys. */
   readonly old: string;

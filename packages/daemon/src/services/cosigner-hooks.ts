@@ -6,23 +6,17 @@
 import { systemClock } from '@quorumsign/base';
 import { refreshWaitsFor } from '../backup/refresh-waits.js';
 import type { OpenWatch } from '../chain-watch/open-watch.js';
-import type { Cosigner, CosignerDeps } from '../cosigner/cosigner-interface.js';
+import type { CosignerDeps } from '../cosigner/cosigner-interface.js';
 import { readBlock } from '../explain/block-question.js';
-import type { NotifyWatch } from '../notify/notify-watch.js';
 import { answerOther } from '../peer-questions/others.js';
 import type { Evidence } from '../readings/evidence.js';
-import type { OpenRotation } from '../rotation/open-rotation.js';
-import type { Reports } from '../status/reports.js';
+import type { Reporting, Reports } from '../status/reports.js';
 
-interface Answering {
-  readonly cosigner: Cosigner;
+interface Answering extends Pick<Reporting, 'cosigner' | 'rotation' | 'notify' | 'now'> {
   readonly watch: OpenWatch;
   readonly evidence: Evidence;
-  readonly rotation: OpenRotation;
-  readonly notify: NotifyWatch;
   readonly reports: Reports;
   readonly historyDirectory: string;
-  now(): Date;
 }
 
 export class CosignerHooks {

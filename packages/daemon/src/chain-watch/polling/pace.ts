@@ -5,6 +5,7 @@
  */
 
 import { blockTimeMs } from '@quorumsign/base';
+import type { DatedHeight } from '@quorumsign/core';
 import { BLOCK_MS_MAX } from '../reading.js';
 
 const SAMPLES_MAX = 10;
@@ -17,13 +18,8 @@ const RETRY_MS_MAX = 1500;
 /** A slow chain may become fast at any time. */
 const SLEEP_MS_MAX = 15_000;
 
-interface Sample {
-  readonly height: bigint;
-  readonly timeMs: number;
-}
-
 export class Pace {
-  #samples: readonly Sample[] = [];
+  #samples: readonly DatedHeight[] = [];
   #blockMs: number | undefined;
   /** Polls in a row that found a new block. High at first, when the polls may be a whole block late. */
   #hits = 3;
@@ -35,7 +31,7 @@ export class Pace {
     return this.#blockMs;
   }
 
-  sample({ height, timeMs }: Sample): void {
+  sample({ height, timeMs }: DatedHeight): void {
     if (this.#samples.some((each) => each.height === height)) return;
     const all = [...this.#samples, { height, timeMs }].sort((a, b) => Number(a.height - b.height)).slice(-SAMPLES_MAX);
     const intervals = all.flatMap((each, index) => {
