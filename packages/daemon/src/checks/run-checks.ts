@@ -3,6 +3,7 @@
 import { messageOf, systemClock } from '@quorumsign/base';
 import { findingText, hiderAmong } from '../status/findings.js';
 import type { Finding, WarningJson } from '../status/status-schema.js';
+import { within } from '../waits.js';
 import { type Check, type Found, failure, findingOf, type HomeCheck, type RunningCheck } from './check.js';
 import type { HomeFacts } from './home/facts.js';
 import { excuseToldMisses } from './running/blocks.js';
@@ -33,13 +34,9 @@ export async function runHomeCheck(check: HomeCheck, facts: HomeFacts): Promise<
 }
 
 /** @returns the result, or a finding that there is none after {@link CHECK_MS_MAX} */
-function inTime(check: Check, result: Promise<HomeFinding[]>): Promise<HomeFinding[]> {
-  return new Promise((resolve) => {
-    // A start would hang in the same place, so the finding is as bad as the check.
-    const late = { ...unanswered(check), severity: check.severity };
-    const cancel = systemClock.setTimer(CHECK_MS_MAX, () => resolve([late]));
-    void result.then(resolve).finally(cancel);
-  });
+async function inTime(check: Check, result: Promise<HomeFinding[]>): Promise<HomeFinding[]> {
+  // A start would hang in the same place, so the finding is as bad as the check.
+  return (await within(systemClock, CHECK_MS_MAX, result)) ?? [{ ...unanswered(check), severity: check.severity }];
 }
 
 /**

@@ -19,6 +19,7 @@ const REST_MS_MIN = 60_000;
 const REST_MS_MAX = 3_600_000;
 /** The tests of all cosigners may come at once, and meet a limit. */
 const TEST_WAIT_MS_MAX = 5000;
+const TEST = { code: 'test', chainIds: [], cause: 'This is a test of quorumsign notify, and needs no action' };
 
 type Heard = ReceiverReport & { readonly name: string };
 
@@ -77,23 +78,12 @@ export class Channel {
     const isDue =
       canSign && [this.report(), ...others].every(({ deliveredAgeMs = BEAT_MS }) => deliveredAgeMs >= BEAT_MS);
     if (!this.#takesTurn(isDue ? 'heartbeat' : undefined, others)) return;
-    const { result } = await this.sender.send(undefined);
+    const { result } = await this.sender.send(this.#testMessage());
     if (result === 'delivered') this.#deliveredMs = this.#deps.clock.nowMs();
   }
 
   async test(): Promise<Outcome> {
-    const message: Message = {
-      // PagerDuty would not ring while an earlier test with the same key is open.
-      ...{
-        key: keyOf(this.#origin, 'test', this.#deps.clock.nowMs()),
-        reminders: 0,
-        state: 'test',
-        severity: 'critical',
-        wakes: true,
-      },
-      ...this.#origin,
-      ...{ code: 'test', chainIds: [], cause: 'This is a test of quorumsign notify, and needs no action' },
-    };
+    const message = this.#testMessage();
     let outcome = await this.sender.send(message);
     if (outcome.result === 'limited' && this.sender.waitMs <= TEST_WAIT_MS_MAX) {
       await new Promise<void>((resolve) => this.#deps.clock.setTimer(this.sender.waitMs, resolve));
@@ -101,6 +91,12 @@ export class Channel {
     }
     if (outcome.result === 'delivered') this.#resting.clear();
     return outcome;
+  }
+
+  /** PagerDuty would not ring while an earlier test with the same key is open. */
+  #testMessage(): Message {
+    const key = keyOf(this.#origin, 'test', this.#deps.clock.nowMs());
+    return { ...TEST, ...this.#origin, key, reminders: 0, state: 'test', severity: 'critical', wakes: true };
   }
 
   /** @param name - of what is due. @returns whether to send it now */

@@ -42,9 +42,9 @@ const CHAINS_NAMED_MAX = 5;
 /** The requests for one message, in their order. */
 export const FORMATS: Readonly<Record<Service, (message: Message, receiver: Receiver) => Calls>> = {
   pagerduty,
-  telegram: (message, receiver) => [telegram(message, receiver)],
-  slack: (message, receiver) => [slack(message, receiver)],
-  discord: (message, receiver) => [discord(message, receiver)],
+  telegram,
+  slack,
+  discord,
   webhook: (message, { secret }) => [{ url: secret, body: message }],
   heartbeat: (_message, { secret }) => [{ url: secret }],
 };
@@ -68,28 +68,26 @@ function pagerduty(message: Message, { secret, api }: Receiver): Calls {
 }
 
 /** `sendMessage` of Telegram's Bot API. */
-function telegram(message: Message, { secret, api, chat }: Receiver): Call {
+function telegram(message: Message, { secret, api, chat }: Receiver): Calls {
   const text = textOf(message, TELEGRAM_LENGTH_MAX);
   // Telegram finds mentions and links even in plain text, but no entity can be inside this one.
   const entities = [{ type: 'pre', offset: 0, length: text.length }];
-  return {
-    url: `${api}/bot${secret}/sendMessage`,
-    body: { chat_id: chat, text, entities, disable_notification: !message.wakes },
-  };
+  const body = { chat_id: chat, text, entities, disable_notification: !message.wakes };
+  return [{ url: `${api}/bot${secret}/sendMessage`, body }];
 }
 
 /** An incoming webhook of Slack: https://docs.slack.dev/messaging/formatting-message-text */
-function slack(message: Message, { secret }: Receiver): Call {
+function slack(message: Message, { secret }: Receiver): Calls {
   // Every mention is written in angle brackets.
   const text = textOf(message, SLACK_LENGTH_MAX)
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;');
-  return { url: secret, body: { text, mrkdwn: false, unfurl_links: false, unfurl_media: false } };
+  return [{ url: secret, body: { text, mrkdwn: false, unfurl_links: false, unfurl_media: false } }];
 }
 
 /** "Execute Webhook" of Discord. */
-function discord(message: Message, { secret }: Receiver): Call {
+function discord(message: Message, { secret }: Receiver): Calls {
   const url = new URL(secret);
   // Without a version, Discord gives its waits in milliseconds.
   url.pathname = url.pathname.replace(/^\/api\/(v\d+\/)?webhooks\//, '/api/v10/webhooks/');
@@ -98,7 +96,7 @@ function discord(message: Message, { secret }: Receiver): Call {
   // Markdown cannot be turned off. A code block has none, and only backticks end it.
   const text = textOf(message, DISCORD_LENGTH_MAX - 2 * (FENCE.length + 1)).replaceAll('`', "'");
   const flags = SUPPRESS_EMBEDS | (message.wakes ? 0 : SUPPRESS_NOTIFICATIONS);
-  return { url: url.href, body: { content: `${FENCE}\n${text}\n${FENCE}`, allowed_mentions: { parse: [] }, flags } };
+  return [{ url: url.href, body: { content: `${FENCE}\n${text}\n${FENCE}`, allowed_mentions: { parse: [] }, flags } }];
 }
 
 function headlineOf({ state, severity, cluster, cause }: Message): string {

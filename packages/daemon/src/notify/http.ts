@@ -39,9 +39,7 @@ export function createHttp(deps: DialDeps): Http {
     } catch (error) {
       if (isProblem(error, 'RPC_FAILED')) return { failure: error.text };
       // Its message may quote the URL or the other side.
-      return {
-        failure: `the connection fails (${errnoOf(error) ?? 'no code'})`,
-      };
+      return { failure: `the connection fails (${errnoOf(error) ?? 'no code'})` };
     } finally {
       cancelTimer();
       signal.removeEventListener('abort', stop);

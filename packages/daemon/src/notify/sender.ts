@@ -89,8 +89,8 @@ export class Sender {
     this.#last = { result: 'delivered' };
   }
 
-  /** Never rejects. @param message - undefined for a heartbeat */
-  async send(message: Message | undefined): Promise<Outcome> {
+  /** Never rejects. */
+  async send(message: Message): Promise<Outcome> {
     const { clock, logger } = this.#deps;
     const { service } = this.#receiver;
     this.#calls++;
@@ -117,10 +117,10 @@ export class Sender {
   }
 
   /** @returns the first answer that is no success, or the last */
-  async #call(message: Message | undefined): Promise<Answer> {
+  async #call(message: Message): Promise<Answer> {
     const receiver = { ...this.#receiver, chat: this.#movedTo ?? this.#receiver.chat };
-    const { service, secret, proxy } = receiver;
-    const [first, ...rest] = message === undefined ? [{ url: secret }] : FORMATS[service](message, receiver);
+    const { service, proxy } = receiver;
+    const [first, ...rest] = FORMATS[service](message, receiver);
     let answer = await this.#deps.http(first, proxy, this.#stop.signal);
     for (const call of rest)
       if (outcomeOf(answer, receiver).result === 'delivered')

@@ -36,9 +36,8 @@ export class Sightings {
   /** @param low - the chains of low priority */
   look(findings: readonly Notice[], low: ReadonlySet<string>, nowMs: number): void {
     const shown = new Map<string, Sighting>();
-    this.#byChain = new Map();
-    for (const each of findings.filter(({ severity }) => severity !== 'note'))
-      this.#byChain.set(each.chainId ?? '', [...this.#of(each.chainId ?? ''), each]);
+    const faults = findings.filter(({ severity }) => severity !== 'note');
+    this.#byChain = Map.groupBy(faults, ({ chainId = '' }) => chainId);
     for (const finding of findings) {
       const { severity, chainId = '' } = finding;
       if (severity !== 'critical' && severity !== 'warning') continue;

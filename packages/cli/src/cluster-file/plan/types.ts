@@ -13,10 +13,9 @@ export interface Fitness {
   readonly systemd: number;
   /** As `uname -m` prints it. */
   readonly cpu: string;
-  /** Free in /opt. */
-  /** Null if `df` has failed. */
+  /** Free in /opt. Null if `df` has failed. */
   readonly megabytes: number | null;
-  /** Programs that the scripts use. */
+  /** Programs that the scripts use, and libraries that Node needs. */
   readonly lacks: readonly string[];
   /** False if the file has a `keys.passphraseCommand` whose program is not there. */
   readonly fetches: boolean;
