@@ -31,6 +31,7 @@ export class Channel {
   readonly #deps: SenderDeps;
   readonly #incidents: Incidents;
   readonly #resting = new Map<string, { readonly forMs: number; readonly untilMs: number }>();
+  readonly #madeMs: number;
   #hasClaimed = false;
   #waiting: { readonly name: string; readonly sinceMs: number } | undefined;
   #deliveredMs: number | undefined;
@@ -42,6 +43,7 @@ export class Channel {
     this.sender = new Sender(receiver, deps);
     this.#origin = origin;
     this.#deps = deps;
+    this.#madeMs = deps.clock.nowMs();
     this.#incidents = before?.id === this.id ? before.#incidents : new Incidents(origin);
   }
 
@@ -73,10 +75,10 @@ export class Channel {
     logger.info({ receiver: this.receiver.service, code: due.message.code, state: due.message.state }, 'notified');
   }
 
-  /** Calls the URL, unless a cosigner has just done so. */
+  /** Calls the URL, unless a cosigner has just done so. A young process does not, because it may keep crashing. */
   async beat(canSign: boolean, others: readonly Heard[]): Promise<void> {
-    const isDue =
-      canSign && [this.report(), ...others].every(({ deliveredAgeMs = BEAT_MS }) => deliveredAgeMs >= BEAT_MS);
+    const ages = [this.report(), ...others].flatMap(({ deliveredAgeMs }) => deliveredAgeMs ?? []);
+    const isDue = canSign && Math.min(this.#deps.clock.nowMs() - this.#madeMs, ...ages) >= BEAT_MS;
     if (!this.#takesTurn(isDue ? 'heartbeat' : undefined, others)) return;
     const { result } = await this.sender.send(this.#testMessage());
     if (result === 'delivered') this.#deliveredMs = this.#deps.clock.nowMs();

@@ -2,15 +2,19 @@
 
 import { expect, it } from 'vitest';
 import { createCluster, drawPattern, isOwed, NAMES } from '../../../../test/support/outage-patterns.mjs';
-import { World } from './world.js';
+import { WEBHOOK, World } from './world.js';
 
 const PATTERNS = Number(process.env.PATTERNS ?? 100);
 /** These say nothing of blocks. */
 const OF_COSIGNERS = ['cosigner-away', 'not-ready'];
 
-/** @returns the first message that `matters` */
+const HEARTBEAT = { service: 'heartbeat', secret: 'http://127.0.0.1/beat' };
+/** As the manual has the operator set it. */
+const ALARM_SECONDS = 180;
+
+/** @returns the code of the first message that `matters`, or the alarm of the heartbeat's service */
 async function listen(moments, matters) {
-  const [world, statusAt] = [new World(), createCluster(moments)];
+  const [world, statusAt] = [new World([WEBHOOK, HEARTBEAT]), createCluster(moments)];
   world.phases = [0, 1, 2];
   for (const [second, { startedAt }] of moments.entries()) {
     for (const name of NAMES) {
@@ -18,9 +22,11 @@ async function listen(moments, matters) {
       else if (!world.cosigners.has(name)) world.start(name);
     }
     await world.pass(1, (name) => statusAt(name, second).findings);
-    if (world.messages.some(matters)) break;
+    const message = world.messages.find((each) => each && matters(each));
+    if (message) return message.code;
+    const beat = world.tries.findLast(({ url }) => url === HEARTBEAT.secret);
+    if (second - (beat?.second ?? 0) > ALARM_SECONDS) return 'no heartbeat';
   }
-  return world.messages.find(matters);
 }
 
 it(

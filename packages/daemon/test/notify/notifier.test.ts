@@ -320,7 +320,7 @@ describe('delivery', () => {
     await world.pass(180);
     world.canSign = false;
     await world.pass(180);
-    expect(world.tries.map(({ name }) => name).join()).toBe('alpha,alpha,alpha,beta,beta,beta');
+    expect(world.tries.map(({ name }) => name).join()).toBe('alpha,alpha,beta,beta,beta');
   });
 });
 
@@ -328,7 +328,7 @@ describe('a service', () => {
   it('Healthchecks answers 200 for a check that it does not know', async () => {
     const world = new World([{ service: 'heartbeat', secret: 'http://127.0.0.1/beat' }]);
     world.answer = () => answer(200, {}, 'OK (not found)');
-    await world.pass(30);
+    await world.pass(90);
     const alpha = world.cosigners.get('alpha');
     expect(alpha.problems()).toMatchObject([{ problem: expect.stringContaining('no such check') }]);
     expect(await alpha.test()).toMatchObject([{ delivered: false }]);
@@ -341,6 +341,15 @@ describe('a service', () => {
     await world.pass(60, SILENT);
     expect(world.messages).toMatchObject([{ chat_id: '-1005' }]);
     expect(world.cosigners.get('alpha').problems()).toMatchObject([{ problem: expect.stringContaining('-1005') }]);
+  });
+
+  it('cosigners that keep restarting call no heartbeat', async () => {
+    const world = new World([{ service: 'heartbeat', secret: 'http://127.0.0.1/beat' }]);
+    for (let round = 0; round < 5; round++) {
+      for (const name of NAMES) world.start(name);
+      await world.pass(50);
+    }
+    expect(world.tries).toEqual([]);
   });
 
   it('each test has a key of its own, or PagerDuty would not ring again', async () => {

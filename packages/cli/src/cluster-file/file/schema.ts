@@ -95,7 +95,7 @@ const fields = z.strictObject({
   cosigners: z
     .array(cosigner)
     .min(2, 'give at least 2 cosigners')
-    .max(COSIGNERS_MAX, { error: `a cluster has at most ${COSIGNERS_MAX} cosigners`, abort: true }),
+    .max(COSIGNERS_MAX, `a cluster has at most ${COSIGNERS_MAX} cosigners`),
   chains: z
     .array(chain.extend({ keyFile: argument.optional().describe('An existing key, which is split on this computer') }))
     .min(1, 'give at least one chain')
