@@ -26,8 +26,8 @@ export const SCRIPTS = {
       [ ! -d /run/systemd/system ] || systemd=$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')
       free=$(df -B1M --output=avail /opt | tr -dc 0-9)
       lacks=
-      for each in tar gzip useradd runuser ldconfig systemd-creds; do command -v $each >/dev/null || lacks="$lacks,\\"$each\\""; done
-      ldconfig -p | grep -q libatomic.so.1 || lacks="$lacks,\\"libatomic\\""
+      for each in tar gzip useradd runuser systemd-creds; do command -v $each >/dev/null || lacks="$lacks,\\"$each\\""; done
+      [ -z "$(LD_PRELOAD=libatomic.so.1 uname 2>&1 >/dev/null)" ] || lacks="$lacks,\\"libatomic\\""
       printf ',"fitness":{"systemd":%d,"cpu":"%s","megabytes":%s,"lacks":[%s],"fetches":%s,"credential":"%s"}' \\
         "$systemd" "$(uname -m)" "\${free:-null}" "\${lacks#,}" \\
         "$(is test -x "\${3:-/bin/sh}")" "$(credential)"
