@@ -13,7 +13,7 @@ import { MUTANTS } from './list.mjs';
 const TREE = ['packages', 'test', 'package.json', 'tsconfig.json', 'tsconfig.base.json', 'vitest.config.ts'];
 const SECONDS_MAX = 180;
 /** The cache goes by a file's text, and lies in the copy. So a run compiles only the mutant anew. */
-const VITEST = ['node_modules/.bin/vitest', 'run', '--bail', '1', '--experimental.fsModuleCache'];
+const VITEST = ['node_modules/.bin/vitest', 'run', '--bail', '1'];
 const { chosen } = suite({ parts: MUTANTS.map(({ rule }) => rule) });
 const waiting = MUTANTS.filter(({ rule }) => chosen.includes(rule));
 /** By test file: its run without a mutant. */
