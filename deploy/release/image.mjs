@@ -52,8 +52,8 @@ export function makeBase(root, node) {
   const files = [ENV, ...TOOLS, ...[ENV, ...TOOLS, node.program].flatMap(libraries)];
   const packages = new Map();
   for (const file of new Set(files)) {
-    copy(file, file);
-    const from = debianPackageOf(file);
+    const { original, ...from } = debianPackageOf(file);
+    copy(original, file);
     packages.set(from.name, from);
     copy(from.license, from.license);
   }

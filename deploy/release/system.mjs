@@ -1,7 +1,9 @@
 // What a release takes from the machine that makes it: the files of Debian that the image needs.
 
 import { execFileSync, spawnSync } from 'node:child_process';
+import { lstatSync } from 'node:fs';
 import { machine } from 'node:os';
+import { basename } from 'node:path';
 
 /** The platform that this runs on, as releases call it. */
 export const PLATFORM = `${process.platform}-${process.arch}`;
@@ -16,7 +18,7 @@ export function libraries(program) {
 /**
  * The Debian package that a file came with.
  *
- * @returns name, version, and the file with its license
+ * @returns name, version, the file with its license, and the `original` to copy
  */
 export function debianPackageOf(file) {
   // Some Debian packages have their files below /usr, and some not. Links lead there from the other
@@ -27,5 +29,10 @@ export function debianPackageOf(file) {
   if (name === undefined)
     throw new Error(`expected a Debian package with ${file}, found none: make the release on Debian`);
   const [, version] = /^Version: (.*)$/m.exec(execFileSync('dpkg-query', ['-s', name], { encoding: 'utf8' }));
-  return { name: name.replace(/:.*/, ''), version, license: `/usr/share/doc/${name.replace(/:.*/, '')}/copyright` };
+  // The link of a library may lead to a newer copy, which no package has brought.
+  const isVersion = (path) => basename(path).startsWith(basename(file)) && lstatSync(path).isFile();
+  const listed = execFileSync('dpkg-query', ['-L', name], { encoding: 'utf8' }).split('\n');
+  const original = listed.find((path) => /\.so[.\d]*$/.test(path) && isVersion(path)) ?? file;
+  const short = name.replace(/:.*/, '');
+  return { name: short, version, license: `/usr/share/doc/${short}/copyright`, original };
 }

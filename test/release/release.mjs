@@ -14,7 +14,8 @@ import { differs } from './facts.mjs';
 import { FIRST_LINE_MAX, firstLineOf } from './launch.mjs';
 import { signsVotes } from './signs.mjs';
 
-const IMAGE_BYTES_MAX = 155e6;
+/** Node alone has 154 MB. */
+const IMAGE_BYTES_MAX = 175e6;
 /** A user without an entry in /etc/passwd. */
 const STRANGER = 54_321;
 const OPTIONS = /** @type {const} */ ({ encoding: 'utf8' });
@@ -97,7 +98,7 @@ function checkPin(archives, list) {
 function checkWithoutNode(folder) {
   rmSync(join(folder, 'node'), { recursive: true });
   const { status, stderr } = spawnSync('env', ['-i', 'PATH=/nowhere', join(folder, 'bin', 'quorumsign')], OPTIONS);
-  const isTold = status === 2 && /there is no Node\.js in the PATH, and 20\.19 or newer is needed/.test(stderr);
+  const isTold = status === 2 && /there is no Node\.js in the PATH, and 26 or newer is needed/.test(stderr);
   checkNone('an archive without Node says that it needs one', isTold ? undefined : `${status}: ${stderr}`);
 }
 
