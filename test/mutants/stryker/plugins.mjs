@@ -2,9 +2,8 @@
 // has Vitest load them anew for each mutant, and that takes much longer than these tests do.
 
 import { resolve } from 'node:path';
-import { startTests } from '@vitest/runner';
-import { getTestName, getTests } from '@vitest/runner/utils';
 import { createServer, createServerModuleRunner } from 'vite';
+import { startTests } from 'vitest/internal/browser';
 
 const RECENT_MAX = 4;
 
@@ -78,7 +77,7 @@ class WarmRunner {
   }
 
   #hooks(file, ids) {
-    const idOf = (test) => `${file}: ${getTestName(test)}`;
+    const idOf = (test) => `${file}: ${test.fullTestName}`;
     const sequence = { hooks: 'stack' };
     return {
       config: { ...this.#server.config.test, root: process.cwd(), setupFiles: [], sequence, maxConcurrency: 1 },
@@ -103,6 +102,7 @@ class WarmRunner {
 }
 
 const [PASSED, FAILED] = [0, 1];
+const getTests = (tasks) => tasks.flatMap((task) => (task.tasks ? getTests(task.tasks) : task));
 const isFailed = ({ status }) => status === FAILED;
 
 function resultOf(id, { state, duration = 0, errors }) {
