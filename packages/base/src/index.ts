@@ -24,6 +24,6 @@ export { readInput } from './input-file.js';
 export { type Logger, type LogLevel, silentLogger } from './logger.js';
 export { errnoOf, isMissing, isProblem, messageOf, Problem, refused, refusedUnchanged, usageError } from './problem.js';
 export type { ProblemCode } from './problem-table.js';
-export { asUtf8, savedAs } from './saved-text.js';
+export { asUtf8, savedAs, unseenCauses } from './saved-text.js';
 export { shellWord } from './shell-word.js';
 export { KINDS_MAX, Throttle, ThrottledLog } from './throttled-log.js';

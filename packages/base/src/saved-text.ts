@@ -24,3 +24,11 @@ export function asUtf8(bytes: Buffer): Buffer {
   bytes.fill(0);
   return Buffer.from(text.replace(/^\ufeff/, ''));
 }
+
+/** What breaks YAML, and cannot be seen. The library names only what follows from it. */
+export function unseenCauses(text: string): { readonly offset: number; readonly message: string }[] {
+  return [
+    { offset: text.indexOf('\u00a0'), message: 'this is a no-break space, as from a web page; type an ordinary one' },
+    { offset: text.search(/^ *\t/m), message: 'this line is indented with a tab; use spaces' },
+  ].filter(({ offset }) => offset >= 0);
+}

@@ -62,6 +62,8 @@ it.concurrent('id makes the identity once, and nothing starts without it', async
     status: 2,
     stderr: expect.stringContaining('RELAY_CONFIG'),
   });
+  writeFileSync(config, 'version: 1\nthreshold:\u00a01\nchains: []\n');
+  expect((await run('check', '--home', home)).stderr).toContain('line 2: this is a no-break space');
 });
 
 it.concurrent('a running relay loads no code for key shares, Raft or the store', async (test) => {

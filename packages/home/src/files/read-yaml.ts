@@ -3,6 +3,7 @@
  * minutes for deep nesting or for very many keys.
  */
 
+import { unseenCauses } from '@quorumsign/base';
 import { type Document, isScalar, Lexer, type LineCounter, Parser, parseDocument, visit } from 'yaml';
 
 const DEPTH_MAX = 64;
@@ -27,14 +28,6 @@ export function readYaml(saved: string, lineCounter?: LineCounter): Document.Par
   const errors = document.errors.map(({ pos, message }) => ({ offset: pos[0], message }));
   const problems = errors.length > 0 ? [...unseenCauses(text), ...errors] : checkKeys(document);
   return problems.length === 0 ? document : problems.slice(0, ERRORS_MAX);
-}
-
-/** The library names only what follows from these. */
-function unseenCauses(text: string): YamlProblem[] {
-  return [
-    { offset: text.indexOf('\u00a0'), message: 'this is a no-break space, as from a web page; type an ordinary one' },
-    { offset: text.search(/^ *\t/m), message: 'this line is indented with a tab; use spaces' },
-  ].filter(({ offset }) => offset >= 0);
 }
 
 function checkSize(text: string, lineCounter: LineCounter | undefined): YamlProblem | undefined {

@@ -4,7 +4,15 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { link, mkdir, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { assertKnownVersion, messageOf, Problem, readInput, versionKey, versionLine } from '@quorumsign/base';
+import {
+  assertKnownVersion,
+  messageOf,
+  Problem,
+  readInput,
+  unseenCauses,
+  versionKey,
+  versionLine,
+} from '@quorumsign/base';
 import { KEY_BYTES, secretConnectionIdOf } from '@quorumsign/privval';
 import { parse } from 'yaml';
 import { type RelayConfig, relayConfigSchema, SERVICE_FILES } from '../config.js';
@@ -46,14 +54,17 @@ export async function loadFiles(files: RelayFiles): Promise<Identity & ConfigFil
 
 /** @throws Problem `RELAY_CONFIG` */
 export async function loadConfig(file: string): Promise<ConfigFile> {
-  let text: string;
+  let text = '';
   let document: unknown;
   try {
     text = await readText(file);
     document = parse(text, { logLevel: 'error' });
     assertKnownVersion('configuration', versionKey(document), 'it');
   } catch (cause) {
-    throw badFile('RELAY_CONFIG', `${file}: ${messageOf(cause).split(':\n')[0]}. See docs/nodes.md#the-relay`, {
+    const [unseen] = unseenCauses(text);
+    const line = text.slice(0, unseen?.offset).split('\n').length;
+    const why = [...(unseen ? [`line ${line}: ${unseen.message}`] : []), messageOf(cause).split(':\n')[0]];
+    throw badFile('RELAY_CONFIG', `${file}: ${why.join('. ')}. See docs/nodes.md#the-relay`, {
       cause,
     });
   }
