@@ -11,7 +11,8 @@ import { patternCases } from './patterns.mjs';
 import { RULES } from './prometheus.mjs';
 import { runScenarios } from './scenarios.mjs';
 
-const SEEDS_AT_ONCE = 200;
+/** promtool limits the samples of a query. */
+const SEEDS_AT_ONCE = 40;
 const PARTS = { promtool, patterns, 'real cosigners': scrape };
 
 const { chosen, flags } = suite({ parts: Object.keys(PARTS), flags: { seeds: 40 } });
