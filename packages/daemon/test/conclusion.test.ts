@@ -277,7 +277,7 @@ describe('the block of a height', () => {
     const slow = deps(null);
     slow.watch.blockAt = () => new Promise(() => {});
     const report = readBlock(question, slow);
-    timers.at(-1)?.();
+    for (const fire of timers.slice(-2)) fire();
     expect(await report).toEqual({ inclusion: null, problem: 'the RPC endpoints did not answer in time' });
   });
 });
