@@ -77,12 +77,12 @@ export function createCluster(moments) {
   const processOf = (name, second) =>
     processes.getOrInsertComputed(`${name} ${moments[second].startedAt[name].second}`, emptyMemory);
   const told = (name, second) => processOf(name, second).addTo(statusOf(name, moments[second], second), 1000 * second);
-  return (name, second) => {
+  return (name, second, inside) => {
     const others = NAMES.filter((each) => each !== name).map((other) => ({
       name: other,
       status: moments[second].startedAt[other] && told(other, second),
     }));
-    return createJudge()(told(name, second), { others, memory: processOf(name, second), nowMs: 1000 * second });
+    return createJudge()(told(name, second), { others, inside, memory: processOf(name, second), nowMs: 1000 * second });
   };
 }
 

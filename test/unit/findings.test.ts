@@ -96,12 +96,12 @@ describe('the miss rate', () => {
   });
 
   it.each([
-    [30, ['miss-rate']],
-    [45, []],
+    [60, ['miss-rate']],
+    [75, []],
   ])('an outage that was shown for %i s leaves %j', (seconds, left) => {
     const judge = createJudge();
     for (const nowMs of [0, 1000 * seconds]) judge(withChains(watching(`s${gap}`).chain(NODE_DOWN)), { nowMs });
-    expect(codesOf(judge(withChains(watching(`s${gap}s`).chain()), { nowMs: 60_000 }))).toEqual(left);
+    expect(codesOf(judge(withChains(watching(`s${gap}s`).chain()), { nowMs: 90_000 }))).toEqual(left);
   });
 });
 

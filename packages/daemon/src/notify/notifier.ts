@@ -1,11 +1,14 @@
 /** All receivers of one cosigner. The caller gives it a look every few seconds, with fresh answers of the others. */
 
 import type { Receiver, Service, Unusable } from '@quorumsign/home';
+import { CHECKS } from '../checks/table.js';
 import { Channel } from './channel.js';
 import type { Origin } from './incidents.js';
 import type { Report } from './report.js';
 import type { SenderDeps } from './sender.js';
 import { type Notice, Sightings } from './sightings.js';
+
+const OUTAGES = new Set(CHECKS.flatMap(({ code, hides }) => (hides?.includes('miss-rate') ? code : [])));
 
 export interface Look {
   readonly findings: readonly Notice[];
@@ -68,6 +71,13 @@ export class Notifier {
 
   report(): Report {
     return { receivers: this.#channels.map((channel) => channel.report()), problems: this.problems() };
+  }
+
+  toldOutages(): string[] {
+    const incidents = this.#channels.flatMap((channel) => channel.report().incidents);
+    return incidents.flatMap(({ code, severity, chainIds }) =>
+      severity === 'critical' && OUTAGES.has(code) ? chainIds : [],
+    );
   }
 
   problems(): Unusable[] {

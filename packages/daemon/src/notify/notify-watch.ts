@@ -70,6 +70,10 @@ export class NotifyWatch {
     return all.flatMap(([cosigner, { problems }]) => problems.map((each) => ({ cosigner, ...each })));
   }
 
+  toldOutages(): string[] {
+    return this.#notifier.toldOutages();
+  }
+
   look({ findings = [], chains, peers, ready, epoch }: StatusJson, answers: readonly Heard[]): void {
     const nowMs = this.#deps.clock.nowMs();
     if (nowMs - this.#lookedMs < LOOK_MS_MIN) return;

@@ -77,6 +77,7 @@ export function createReports(about: About, parts: Reporting & { readonly watch:
       chains: own.chains,
       redisProblem: history.redisProblem(),
       notifyProblems: parts.notify.problems(),
+      toldOutages: parts.notify.toldOutages(),
       backupProblems: backups.warnings(own),
       keyProblems: rotation.heights.warnings,
       oldSharesProblem: cosigner.oldShares().problem,

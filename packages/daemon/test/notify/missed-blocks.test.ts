@@ -21,7 +21,10 @@ async function listen(moments, matters) {
       if (startedAt[name] === undefined) world.cosigners.delete(name);
       else if (!world.cosigners.has(name)) world.start(name);
     }
-    await world.pass(1, (name) => statusAt(name, second).findings);
+    await world.pass(
+      1,
+      (name) => statusAt(name, second, { toldOutages: world.cosigners.get(name).toldOutages() }).findings,
+    );
     const message = world.messages.find((each) => each && matters(each));
     if (message) return message.code;
     const beat = world.tries.findLast(({ url }) => url === HEARTBEAT.secret);
@@ -53,3 +56,20 @@ it(
   },
   Math.max(120_000, 300 * PATTERNS),
 );
+
+it('an outage that ends right after its message has no second one for its misses', async () => {
+  const [world, [calm]] = [new World(), drawPattern(1)];
+  world.phases = [0, 1, 2];
+  const moments = [];
+  const statusAt = createCluster(moments);
+  for (let [second, blocks] = [0, calm.blocks]; second < 200; second++) {
+    const outage = world.messages.length === 0 ? { cause: 'no-node', after: 20 } : undefined;
+    blocks += outage ? 'm' : 's';
+    moments.push({ ...calm, blocks, outage });
+    await world.pass(
+      1,
+      (name) => statusAt(name, second, { toldOutages: world.cosigners.get(name).toldOutages() }).findings,
+    );
+  }
+  expect(world.told).toEqual(['firing no-votes', 'resolved no-votes']);
+});

@@ -10,8 +10,8 @@ import type { ChainFacts, RunningFacts } from './facts.js';
 
 /** As in the alert `MissingBlocks`. */
 export const PAGED_IN_A_ROW = 5;
-/** A finding that has been shown for this long has had its message, from `notify` and from Prometheus. */
-const TOLD_MS = { quick: 45_000, slow: 75_000 };
+/** A finding that has been shown for this long has raised its alert in Prometheus. `notify` says itself what it has told. */
+const TOLD_MS = 75_000;
 /** A tenth of the 100 blocks that a status has. */
 const MISSES_MIN = 10;
 const EXPLAIN = 'Run quorumsign explain HEIGHT for a missed height';
@@ -94,10 +94,7 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
 export function excuseToldMisses(findings: readonly Finding[], { chains, memory }: RunningFacts): void {
   const told = findings
     .filter(({ hiddenBy, hides }) => hiddenBy === undefined && hides.includes('miss-rate'))
-    .filter(({ code, severity, chainId }) => {
-      const isQuick = severity === 'critical' && code !== 'missing-blocks';
-      return memory.note(`${code} ${severity} ${chainId}`) >= (isQuick ? TOLD_MS.quick : TOLD_MS.slow);
-    });
+    .filter(({ code, severity, chainId }) => memory.note(`${code} ${severity} ${chainId}`) >= TOLD_MS);
   const outageOf = hiderAmong(told);
   for (const { chainId, onChain, memory: ofChain } of chains)
     if (onChain?.height && outageOf({ code: 'miss-rate', chainId })) ofChain.outageHeight = BigInt(onChain.height);

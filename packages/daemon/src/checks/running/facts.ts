@@ -23,6 +23,8 @@ export interface Inside {
   readonly chains?: readonly CoreChain[];
   readonly redisProblem?: string | undefined;
   readonly notifyProblems?: readonly Readonly<Record<'cosigner' | 'service' | 'problem', string>>[] | undefined;
+  /** The chains whose outage has had its message, and is still open. The empty id stands for all. */
+  readonly toldOutages?: readonly string[];
   readonly backupProblems?: readonly WarningJson[];
   readonly keyProblems?: readonly WarningJson[];
   readonly oldSharesProblem?: string | undefined;
@@ -74,6 +76,7 @@ export function runningFacts(
   const hearsAll = !hasUnheardPeer(reports);
   const byId = seenByChain(reports);
   const cores = new Map(inside.chains?.map((chain) => [chain.chainId, chain]));
+  const told = new Set(inside.toldOutages);
   memory.begin(nowMs, new Set(own.chains.map(({ chainId }) => chainId)));
   const chains = own.chains.map((chain): ChainFacts => {
     const seen = byId.get(chain.chainId) ?? [];
@@ -95,7 +98,7 @@ export function runningFacts(
       validator,
       seen,
       core: cores.get(chain.chainId),
-      memory: memory.see({ chainId, pause, onChain, validator }, seen),
+      memory: memory.see({ chainId, onChain, validator }, Boolean(pause) || told.has(chainId) || told.has(''), seen),
       live: onChain && hasLiveEndpoint(onChain) ? onChain : undefined,
       signed,
       isFloor: seen.some(({ height, round }) => round === FLOOR_ROUND && height === String(signed)),

@@ -60,7 +60,8 @@ export class Memory {
   }
 
   see(
-    { chainId, validator, onChain, pause }: Pick<ChainJson, 'chainId' | 'validator' | 'onChain' | 'pause'>,
+    { chainId, validator, onChain }: Pick<ChainJson, 'chainId' | 'validator' | 'onChain'>,
+    areMissesKnown: boolean,
     seen: readonly Seen[],
   ): ChainMemory {
     const memory = this.#of(chainId);
@@ -69,7 +70,7 @@ export class Memory {
     if (!onChain?.height) return memory;
     const height = BigInt(onChain.height);
     // A chain that has gone back must not stay below the outage for ever.
-    if (pause || height < (memory.outageHeight ?? 0n)) memory.outageHeight = height;
+    if (areMissesKnown || height < (memory.outageHeight ?? 0n)) memory.outageHeight = height;
     // Another cosigner may lie, so its word counts only for the blocks before this process.
     const start = height - BigInt(Object.values(seen[0]?.onChain?.counts ?? {}).reduce((sum, count) => sum + count, 0));
     const told = highest(seen.slice(1).map(({ outageHeight = null }) => ({ height: outageHeight })));
