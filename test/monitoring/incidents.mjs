@@ -81,6 +81,7 @@ const INCIDENTS = [
     'ProposalsLost',
   ],
   ['a cosigner that stays away pages', [{ away: 'gamma', seconds: 960 }], ['NoSpare']],
+  ['outages that are too short to page warn', [{ blocks: `${'m'.repeat(12)}${'s'.repeat(60)}` }], [], 'MissesAddUp'],
   ['too little stake only warns', [outside('inactive')], [], 'NotInActiveSet'],
   ['leaving the set for a reason that is not known pages', [outside('unknown')], ['NoVotes not-asked']],
 ];

@@ -245,7 +245,7 @@ groups:
         labels: { severity: warning, priority: *priority }
         annotations:
           summary: "Ten or more recent blocks of {{ $labels.chain }} lack the validator's vote: quorumsign status names the heights"
-          runbook: docs/problems.md#missrate
+          runbook: docs/problems.md#missesaddup
       ## Finding: upgrade-planned
       - alert: QuorumsignUpgradePlanned
         expr: group by (chain, validator) (quorumsign_finding{code="upgrade-planned"})

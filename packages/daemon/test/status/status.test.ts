@@ -65,11 +65,11 @@ describe('status', () => {
       requests: new RequestWatch([], clock),
       tally: new BlockTally(watch),
       validators: { report: () => undefined },
-      health: { judge: (unjudged) => unjudged },
+      health: { recall: (status) => status, judge: (unjudged) => unjudged },
       problems: { all: [] },
       history: { recent: () => ({}), redisProblem: () => undefined },
       backups: { status: () => undefined, warnings: () => [] },
-      notify: { problems: () => [] },
+      notify: { problems: () => [], toldOutages: () => [] },
       rotation: { heights: { warnings: [] } },
       now,
     });
