@@ -23,7 +23,7 @@ const PLATFORMS = /^(linux|darwin)-/;
 /** npm reads standard output of `npm pack` as the name of the package, so tools write elsewhere. */
 const TO_STDERR = /** @type {import('node:child_process').StdioOptions} */ (['ignore', 2, 2]);
 
-/** @typedef {{ version?: string, link?: boolean, resolved?: string, dependencies?: object, optionalDependencies?: object, peerDependencies?: object, peerDependenciesMeta?: object }} Locked */
+/** @typedef {{ version?: string, link?: boolean, resolved?: string, dependencies?: object, optionalDependencies?: object }} Locked */
 
 /** Installs and builds as far as the checkout needs it, and makes the bundle. */
 export function makeBundle() {
@@ -69,17 +69,11 @@ export function removeBundle() {
 function neededBy(first, locked) {
   const found = new Set([first]);
   for (const path of found) {
-    const {
-      dependencies = {},
-      optionalDependencies = {},
-      peerDependencies = {},
-      peerDependenciesMeta = {},
-    } = locked[path];
+    const { dependencies = {}, optionalDependencies = {} } = locked[path];
     // npm installs those for this platform only, and the bundle must serve all.
     if (Object.keys(optionalDependencies).length > 0)
       throw new Error(`${path} has optional dependencies, which cannot be bundled.`);
-    const peers = Object.keys(peerDependencies).filter((name) => !peerDependenciesMeta[name]?.optional);
-    for (const name of [...Object.keys(dependencies), ...peers]) found.add(resolve(name, path, locked));
+    for (const name of Object.keys(dependencies)) found.add(resolve(name, path, locked));
   }
   return [...found].slice(1);
 }
