@@ -46,6 +46,7 @@ export interface EndpointStatus {
   readonly standby: boolean | undefined;
   /** What a relay at this address has said last. */
   readonly relay?: DialerStatus['relay'];
+  readonly isRelayUnreached?: true | undefined;
   /**
    * Number of failures, by cause. For a node that this cosigner dials: connections that failed or
    * were lost. For nodes that dial: connections that were refused.
@@ -241,15 +242,14 @@ function addressOf({ node }: Running): string {
 
 function statusOf({ entry, node }: Running): EndpointStatus {
   if (node.kind === 'dial') {
-    const { address, connected, inUseForMs, failures, lastFailure, relay: said } = node.dialer.status();
-    // A relay that has been down since this cosigner's start has never said what it is.
-    const relay = said ?? (entry.kind === 'dial' && entry.isRelay && !connected ? 'away' : undefined);
+    const { address, connected, inUseForMs, failures, lastFailure, relay } = node.dialer.status();
     if (relay !== undefined) {
       const standby = relay === 'spare' || relay === 'other-signer';
       return { address, connected: relay === 'asked', standby, relay, failures, lastFailure };
     }
     const isUsed = inUseForMs !== undefined;
-    return { address, connected: isUsed, standby: connected && !isUsed, failures, lastFailure };
+    const isRelayUnreached = (entry.kind === 'dial' && !connected && entry.isRelay) || undefined;
+    return { address, connected: isUsed, standby: connected && !isUsed, isRelayUnreached, failures, lastFailure };
   }
   const { address, connections, refused, lastRefusal } = node.server.status();
   const lastFailure = lastRefusal && {

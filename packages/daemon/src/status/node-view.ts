@@ -21,7 +21,8 @@ export function nodesByAddress(seen: readonly Seen[]): [address: string, alike: 
 
 /** @returns undefined if no cosigner knows of a relay there */
 export function relayState(seen: readonly NodeJson[]): string | undefined {
-  return ['asked', 'spare', ...RELAY_WORDS.keys()].find((state) => seen.some(({ relay }) => relay === state));
+  const states = seen.map(({ relay, isRelayUnreached }) => (isRelayUnreached ? 'away' : relay));
+  return ['asked', 'spare', ...RELAY_WORDS.keys()].find((state) => states.includes(state));
 }
 
 /**

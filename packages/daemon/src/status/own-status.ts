@@ -47,11 +47,12 @@ export function ownChain(chain: OwnChain): ChainJson {
     height: mark?.height.toString() ?? null,
     round: mark?.round ?? null,
     step: mark?.step ?? null,
-    nodes: chain.nodes.map(({ address, connected, standby, relay, failures, lastFailure }) => ({
+    nodes: chain.nodes.map(({ address, connected, standby, relay, isRelayUnreached, failures, lastFailure }) => ({
       address,
       connected,
       standby,
       relay,
+      isRelayUnreached,
       failures,
       lastFailure: lastFailure && { ...lastFailure, ageMs: Math.round(lastFailure.ageMs) },
     })),

@@ -31,8 +31,10 @@ const node = z.object({
   standby: z.boolean().optional(),
   /** Time since it asked this cosigner for a signature. Null if it has not since the start. */
   askedAgeMs: z.number().nullable().optional(),
-  /** What a relay at this address has said last, or `away`. Absent if none is known to be there. */
+  /** What a relay at this address has said last, or `away`. Absent if none has answered since the start. */
   relay: text.optional(),
+  /** The entry names a relay, which has not answered since the start. */
+  isRelayUnreached: z.boolean().optional(),
   /**
    * How often its connection failed or was lost, by cause. Absent for an address that nodes dial.
    */

@@ -11,6 +11,7 @@ import { nodeEndpoint } from '../../../home/src/config/node-entry.js';
 import type { CosignerConfig } from '../../src/cosigner/config.js';
 import { NodeEndpoints } from '../../src/cosigner/node-endpoints.js';
 import { chainChanges, keylessProblem, reloadProblems } from '../../src/cosigner/reload.js';
+import { relayState } from '../../src/status/node-view.js';
 
 type Chain = CosignerConfig['chains'][number];
 
@@ -224,5 +225,7 @@ it('a relay that has been down since the start is known as a relay', async () =>
       nodes.map((node) => nodeEndpoint('/', node)),
     ),
   ]);
-  expect(statusOf(made, 'c').map(({ relay }) => relay)).toEqual(['away', undefined]);
+  expect(statusOf(made, 'c').map((node) => relayState([node]))).toEqual(['away', undefined]);
+  // A plan takes this field for proof that the relay admits the cosigner.
+  expect(statusOf(made, 'c')[0].relay).toBeUndefined();
 });
