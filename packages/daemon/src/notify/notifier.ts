@@ -73,11 +73,12 @@ export class Notifier {
     return { receivers: this.#channels.map((channel) => channel.report()), problems: this.problems() };
   }
 
+  /** Only those that this cosigner has seen too. Another's may stay open for ever, or be a lie. */
   toldOutages(): string[] {
-    const incidents = this.#channels.flatMap((channel) => channel.report().incidents);
-    return incidents.flatMap(({ code, severity, chainIds }) =>
-      severity === 'critical' && OUTAGES.has(code) ? chainIds : [],
-    );
+    return this.#channels
+      .flatMap((channel) => channel.report().incidents)
+      .filter(({ code, severity }) => severity === 'critical' && OUTAGES.has(code))
+      .flatMap((incident) => incident.chainIds.filter((id) => this.#sightings.sawLately(incident, id)));
   }
 
   problems(): Unusable[] {

@@ -77,7 +77,7 @@ export class Sender {
     return keepsFailing || this.#last.result === 'refused' ? this.#last.problem : undefined;
   }
 
-  /** Messages still arrive, but only until Telegram forgets the old id. */
+  /** Messages arrive, but each start has to learn the new id again. */
   get outdated(): string | undefined {
     return this.#movedTo && `the group has the new id ${this.#movedTo}, to which messages now go. Set chat to it`;
   }

@@ -65,6 +65,11 @@ export class Sightings {
     return this.#of(chainId).some((each) => topicOf(each) === topic);
   }
 
+  /** Whether this cosigner has shown its finding a moment ago, at least. */
+  sawLately({ topic, severity }: Incident, chainId: string): boolean {
+    return this.#times.has(JSON.stringify([topic, chainId, severity]));
+  }
+
   /** It is not over while a cause would hide it, or while it has only turned into another outage, such as jail. */
   keepsOpen(incident: Incident, chainId: string): boolean {
     if (this.has(incident, chainId)) return true;

@@ -188,6 +188,15 @@ describe('what is sent', () => {
     expect(world.messages).toMatchObject([0, 1, 2].map((reminders) => ({ state: 'firing', wakes: true, reminders })));
   });
 
+  it('an outage that only a dead cosigner has seen excuses no misses at the others', async () => {
+    await world.pass(60, (name) => (name === 'gamma' ? [finding('cannot-sign')] : []));
+    expect(world.cosigners.get('gamma').toldOutages()).toEqual(['']);
+    world.cosigners.delete('gamma');
+    await world.pass(600);
+    expect(world.told).toEqual(['firing cannot-sign']);
+    expect(world.cosigners.get('alpha').toldOutages()).toEqual([]);
+  });
+
   it('a reminder speaks of its own chain', async () => {
     const both = ['one', 'two'].map((chainId) => finding('jailed', { chainId, cause: chainId }));
     await world.pass(300, both.slice(0, 1));
