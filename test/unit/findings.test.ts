@@ -123,6 +123,14 @@ describe('a cluster without a spare', () => {
     ]);
   });
 
+  it('counts no member that stays connected and gives no shares, but one that is only far', () => {
+    const beside = (cause: string) => ({
+      ...without(),
+      sick: [{ name: 'gamma', cause, delayMs: 900, lasting: true, needed: false }],
+    });
+    expect(['silent', 'link'].map((cause) => foundAfter(15, beside(cause)).length)).toEqual([1, 0]);
+  });
+
   it('keeps its time through a short return, a lost quorum and a restart', () => {
     const judge = createJudge();
     const stateAt = (second: number) =>

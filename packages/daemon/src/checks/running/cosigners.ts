@@ -175,7 +175,9 @@ function noSpare({ own, others, memory, nowMs }: RunningFacts): Found[] {
   const reached = [own, ...others.flatMap(({ status }) => status ?? [])].flatMap(({ peers }) => peers);
   const isHere = (name: string): boolean =>
     reached.some((peer) => peer.name === name && peer.connected && !peer.fenced) &&
-    others.find((other) => other.name === name)?.status?.ready !== false;
+    others.find((other) => other.name === name)?.status?.ready !== false &&
+    // It may not know itself that its shares never arrive.
+    !own.sick?.some((sick) => sick.name === name && sick.lasting && sick.cause === 'silent');
   const away = own.peers.flatMap(({ name }) => (isHere(name) ? [] : name));
   if (nowMs - (memory.noSpare?.lastMs ?? 0) >= SPARE_MS_MIN) memory.noSpare = undefined;
   if (own.epoch === 0 || away.length === 0 || 1 + own.peers.length - away.length > own.threshold) return [];
