@@ -233,7 +233,7 @@ export class NodeEndpoints {
 }
 
 function keyOf({ chainId, signExtensions, rawBytes }: Chain, node: NodeEndpoint): string {
-  return JSON.stringify([chainId, signExtensions, rawBytes, node]);
+  return JSON.stringify([chainId, signExtensions, rawBytes, node.kind === 'dial' ? node.address : node]);
 }
 
 function addressOf({ node }: Running): string {

@@ -160,7 +160,6 @@ describe('a reload', () => {
     heartbeatMs: 50,
     electionMs: 300,
     deadlineMs: 2500,
-    storeDirectory: 'store',
     tls: { caPem: '', certificatePem: '', keyPem: '' },
     nodeIdentitySeed: new Uint8Array(32),
   };
@@ -228,4 +227,12 @@ it('a relay that has been down since the start is known as a relay', async () =>
   expect(statusOf(made, 'c').map((node) => relayState([node]))).toEqual(['away', undefined]);
   // A plan takes this field for proof that the relay admits the cosigner.
   expect(statusOf(made, 'c')[0].relay).toBeUndefined();
+});
+
+it("an entry that only gets its relay's name keeps its connection", async () => {
+  const [made, relay] = [endpoints(), await node('c')];
+  await made.set([chain('c', [dial(relay.address)])]);
+  await relay.getPublicKey();
+  await made.set([chain('c', [{ kind: 'dial', address: relay.address, isRelay: true }])]);
+  expect(statusOf(made, 'c')).toMatchObject([{ connected: true }]);
 });
