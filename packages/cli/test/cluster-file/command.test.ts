@@ -54,6 +54,20 @@ describe('a machine', () => {
     expect([code === 0, stdout.includes('restart')]).toEqual([restarts, restarts]);
   });
 
+  it.each([
+    ['a df without -m', 'df() { [ "$1" != -m ] && printf "Avail\\n 321\\n"; }', { megabytes: 321 }],
+    ['a df that fails', 'df() { return 1; }', { megabytes: null }],
+    [
+      'no libatomic',
+      'uname() { [ -z "$LD_PRELOAD" ] || echo no >&2; echo x86_64; }',
+      { lacks: expect.arrayContaining(['libatomic']) },
+    ],
+  ])('with %s says so', async (_what, stand, fitness) => {
+    const script = `id() { echo 0; }\nrunuser() { return 1; }\nsystemctl() { :; }\n${stand}\n${SCRIPTS.probe}`;
+    const { stdout } = await here.run(['sh', '-ec', script, 'probe', 'release', 'fitness'], { timeoutMs: 60_000 });
+    expect(JSON.parse(stdout).fitness).toMatchObject(fitness);
+  });
+
   it('is restarted for each setting that a reload refuses', () => {
     const fixed = [...FIXED_SETTINGS.map(([name]) => name.split('.')[0]), ...FIXED];
     expect(['cluster', 'cosigner', ...NEED_A_RESTART]).toEqual(fixed);
