@@ -6,7 +6,8 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { PIN, SUBSTITUTE, sha256Of } from '../../deploy/release/node.mjs';
+import { PIN, pinnedNode, SUBSTITUTE, sha256Of } from '../../deploy/release/node.mjs';
+import { PLATFORM } from '../../deploy/release/system.mjs';
 import { root } from '../support/cluster.mjs';
 import { checkNone, skip, suite, temporaryDirectory } from '../support/suite.mjs';
 import { dockerfileConfig, processorsOf, unlisted } from './contents.mjs';
@@ -14,8 +15,8 @@ import { differs } from './facts.mjs';
 import { FIRST_LINE_MAX, firstLineOf } from './launch.mjs';
 import { signsVotes } from './signs.mjs';
 
-/** Node alone has 154 MB. */
-const IMAGE_BYTES_MAX = 175e6;
+/** Beside Node, whose size is not ours to choose. */
+const IMAGE_BYTES_MAX = 20e6;
 /** A user without an entry in /etc/passwd. */
 const STRANGER = 54_321;
 const OPTIONS = /** @type {const} */ ({ encoding: 'utf8' });
@@ -107,9 +108,12 @@ async function checkImage(file) {
   unpack(file, parts);
   const [{ Config, Layers, RepoTags }] = JSON.parse(readFileSync(join(parts, 'manifest.json'), 'utf8'));
   const { config } = JSON.parse(readFileSync(join(parts, Config), 'utf8'));
-  const bytes = Layers.reduce((sum, layer) => sum + statSync(join(parts, layer)).size, 0);
+  const bytes = Layers.reduce(
+    (sum, layer) => sum + statSync(join(parts, layer)).size,
+    -statSync(pinnedNode(PLATFORM).program).size,
+  );
   checkNone(
-    `the image has at most ${IMAGE_BYTES_MAX / 1e6} MB`,
+    `the image has at most ${IMAGE_BYTES_MAX / 1e6} MB beside Node`,
     bytes <= IMAGE_BYTES_MAX ? undefined : `${bytes} bytes`,
   );
   const dockerfile = readFileSync(join(root, 'deploy', 'Dockerfile'), 'utf8');
