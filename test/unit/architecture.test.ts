@@ -237,9 +237,9 @@ describe('a store', () => {
   it('is made, replaced or edited offline by one file', () => {
     const offline = 'packages/home/src/state/offline-store.ts';
     expect(callers(/\b(createStore|replaceStore)\b/)).toEqual([offline]);
-    // The other two open it for the running cosigner.
+    // The other one opens it for the running cosigner.
     const opens = 'packages/daemon/src/open-home.ts';
-    expect(callers(/\bopenStore\(/).sort()).toEqual(['packages/daemon/src/cosigner/cosigner.ts', opens, offline]);
+    expect(callers(/\bopenStore\(/).sort()).toEqual([opens, offline]);
     expect(readFileSync(join(root, opens), 'utf8')).not.toMatch(/\.append\(/);
   });
 });

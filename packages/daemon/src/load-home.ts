@@ -4,14 +4,7 @@
  * signature.
  */
 
-import {
-  type Config,
-  type ConfiguredHome,
-  checkCertificates,
-  homePaths,
-  membersOf,
-  nodeEndpoint,
-} from '@quorumsign/home';
+import { type Config, type ConfiguredHome, checkCertificates, membersOf, nodeEndpoint } from '@quorumsign/home';
 import type { TlsIdentity } from '@quorumsign/net/pki';
 import { floorMark } from '@quorumsign/sign-state';
 import type { CosignerConfig } from './cosigner/config.js';
@@ -26,7 +19,6 @@ export async function loadHome({
   config,
   now,
 }: LoadHomeOptions): Promise<{ cosigner: CosignerConfig; tls: TlsIdentity }> {
-  const paths = homePaths(home);
   const { tls, nodeIdentitySeed } = await checkCertificates({ home, config, now });
   const cosigner: CosignerConfig = {
     cluster: config.cluster,
@@ -39,7 +31,6 @@ export async function loadHome({
     heartbeatMs: config.raft.heartbeat,
     electionMs: config.raft.election,
     deadlineMs: config.signing.deadline,
-    storeDirectory: paths.store,
     tls: { caPem: tls.caPem, certificatePem: tls.certificatePem, keyPem: tls.keyPem },
     nodeIdentitySeed,
   };

@@ -51,7 +51,6 @@ export interface CosignerConfig {
   readonly electionMs: number;
   /** A request waits at most this long for its signature. */
   readonly deadlineMs: number;
-  readonly storeDirectory: string;
   readonly tls: { readonly caPem: string; readonly certificatePem: string; readonly keyPem: string };
   /** Seed of the SecretConnection identity that nodes see, 32 bytes. */
   readonly nodeIdentitySeed: Uint8Array;

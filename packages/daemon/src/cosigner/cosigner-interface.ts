@@ -135,17 +135,15 @@ export interface CosignerDeps {
   readonly addressBook?: AddressBook | undefined;
   /** Receives each line of the Raft trace. */
   readonly raftTrace?: ((line: string) => void) | undefined;
-  /** The store, if the caller has already opened it. The cosigner then owns it and closes it. */
-  readonly store?: DurableLog;
+  /** The open store. The cosigner owns it and closes it. */
+  readonly store: DurableLog;
   /**
    * For each chain, a signed message from outside the store (Redis). The caller has verified it.
    * Under the reset number that the store had at the start, this cosigner signs nothing below it.
    */
   readonly signed?: ReadonlyMap<string, MarkRecord>;
-  /** One set for each epoch of which this home has shares. */
+  /** One set for each epoch of which this home has shares. The caller has checked each group, threshold and share. */
   readonly shareSets: readonly KeyShareSet[];
-  /** The caller has checked each group, threshold and share. With many chains that takes a while. */
-  readonly sharesAreChecked?: boolean;
   readonly shareFiles: ShareFiles;
   /** The shares that an unfinished key generation left on disk. */
   readonly heldKeys?: readonly GeneratedKey[];

@@ -8,7 +8,6 @@
 import type { Logger } from '@quorumsign/base';
 import { messageOf } from '@quorumsign/base';
 import {
-  assertKnownRecords,
   type BriefStatus,
   type CoreEvent,
   type EpochChange,
@@ -16,7 +15,6 @@ import {
   type EpochedStatus,
   HUNG_MS,
   isKeyQuestion,
-  type KeyShareSet,
   mismatchProblem,
   type NamedChange,
   type Order,
@@ -27,7 +25,7 @@ import {
 } from '@quorumsign/core';
 import { type Frost, type KeyGenerator, loadFrost } from '@quorumsign/frost';
 import { createVerifier } from '@quorumsign/home';
-import { type DurableLog, openStore } from '@quorumsign/home/store';
+import type { DurableLog } from '@quorumsign/home/store';
 import type { PeerConnection, PeerStatus } from '@quorumsign/net/peer';
 import { nextKeyId } from '@quorumsign/sign-state';
 import type { CosignerConfig } from './config.js';
@@ -50,33 +48,14 @@ import { warmVerifier } from './warm-up.js';
 /** A stop waits at most this long for the hand-over of leadership and for running requests. */
 const STOP_MS_MAX = 1500;
 
-/** Locks and recovers the store, and creates a cosigner. @throws Problem `store`, FrostError */
 export async function createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner> {
   const frost = await loadFrost();
-  if (deps.sharesAreChecked !== true) for (const shareSet of deps.shareSets) checkShareSet(shareSet, frost);
-  const log =
-    deps.store ??
-    (await openStore(
-      config.storeDirectory,
-      { cluster: config.cluster, cosigner: config.cosigner },
-      { check: assertKnownRecords },
-    ));
+  const log = deps.store;
   if (log.recovered.tornTail !== undefined)
     deps.logger.warn({ tornTail: log.recovered.tornTail }, 'store: cut an unfinished write');
   // The store may have a change that is under way. A newcomer has no shares yet.
   if (deps.shareSets.length > 0) await deps.shareFiles.readSeeds?.();
   return new CosignerShell(config, deps, log, frost);
-}
-
-/** @throws FrostError; Error for a share of another threshold */
-function checkShareSet({ chains, threshold }: KeyShareSet, frost: Frost): void {
-  for (const { group, share } of chains) {
-    frost.checkGroup(group);
-    frost.checkShare(share, group);
-    if (group.threshold !== threshold) {
-      throw new Error(`expected shares of threshold ${threshold}, found ${group.threshold}`);
-    }
-  }
 }
 
 /** A change in which only the shares are new. */

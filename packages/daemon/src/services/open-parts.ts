@@ -170,7 +170,6 @@ async function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosi
     raftTrace: trace?.write,
     store,
     shareSets: shares.shareSets,
-    sharesAreChecked: true,
     shareFiles: shares.files,
     heldKeys: shares.heldKeys,
     noNewKey: fault && `${fault}. Move that home to a local disk first`,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { silentLogger } from '@quorumsign/base';
 import { DEFAULT_LIMITS, EpochChange } from '@quorumsign/core';
 import { loadFrost } from '@quorumsign/frost';
-import { createStore } from '@quorumsign/home/store';
+import { createStore, openStore } from '@quorumsign/home/store';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { EpochedCore } from '../../../core/src/epochs/epoched-core.js';
 import { CosignerCore } from '../../../core/src/signing/core.js';
@@ -77,13 +77,13 @@ async function idleCosigner(
       refreshMs: undefined,
       ...raft,
       deadlineMs: 2500,
-      storeDirectory,
       tls: { caPem: '', certificatePem: '', keyPem: '' },
       nodeIdentitySeed: createHash('sha256').update('alpha').digest(),
     },
     {
       logger: silentLogger,
       observer: OBSERVER,
+      store: await openStore(storeDirectory, { cluster, cosigner: name }),
       shareSets: [
         { epoch: { number: 1, name: '' }, members, threshold: 2, chains: [{ chainId: 'chain-1', group, share }] },
       ],
