@@ -56,6 +56,9 @@ class RaftMember implements Raft {
       state.electionElapsed = 0;
       if (!takeQuorumActive(state, state.leading)) {
         becomeFollower(state, state.term, undefined);
+        // Its links are good enough to win, and too bad to lead. Its log may be the longest, so it would win again.
+        if (state.lostQuorumTerm === state.term - 1n) state.electionTimeout += state.options.electionTicks;
+        state.lostQuorumTerm = state.term;
         return;
       }
     }

@@ -40,6 +40,7 @@ export function restoreState(given: RaftOptions, restored: RestoredState): RaftS
     applied: log.snapshot.index,
     electionElapsed: 0,
     electionTimeout: 0,
+    lostQuorumTerm: undefined,
     tally: undefined,
     leading: undefined,
     deferred: new Map(),

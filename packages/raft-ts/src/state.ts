@@ -59,6 +59,8 @@ export interface RaftState {
   electionElapsed: number;
   /** Ticks after which a member that does not lead campaigns. */
   electionTimeout: number;
+  /** The last term in which this member led, and lost its quorum. */
+  lostQuorumTerm: bigint | undefined;
   tally: VoteTally | undefined;
   leading: Leadership | undefined;
   /**

@@ -210,6 +210,18 @@ describe('check-quorum (§6.2)', () => {
     expect(solo.raft.status()).toMatchObject({ role: 'follower', leader: undefined, term });
   });
 
+  it('a member that has lost its quorum in two terms in a row lets the others campaign first', () => {
+    const solo = new Solo({ options: { random: () => 0 } });
+    const rolesAfterATimeout = [1, 2].map(() => {
+      solo.lead();
+      solo.tick(2 * ELECTION_TICKS);
+      return role(solo);
+    });
+    expect(rolesAfterATimeout).toEqual(['pre-candidate', 'follower']);
+    solo.tick(ELECTION_TICKS);
+    expect(role(solo)).toBe('pre-candidate');
+  });
+
   it('§6.2: a leader that hears a quorum stays', () => {
     const solo = new Solo({ members: ['a', 'b', 'c', 'd', 'e'] });
     const term = solo.lead();
