@@ -15,6 +15,11 @@ const CLUSTER_FILE = [
     'cli/src/cluster-file/plan/settings',
     'plan',
     ['an existing key begins in standby', 'standBy: true', 'standBy: false'],
+    [
+      'a generated key comes back in standby',
+      'keyed.includes(chain.chainId)',
+      "(keyed.includes(chain.chainId) && chain.key !== 'generate')",
+    ],
     ['new settings keep a floor', 'floor, standBy, nextKey }];', 'standBy, nextKey }];'],
     ['new settings keep a standby', 'floor, standBy, nextKey }];', 'floor, nextKey }];'],
   ],

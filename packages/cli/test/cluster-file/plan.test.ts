@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { stopBySeconds } from '../../src/cluster-file/plan/quorum.js';
+import { firstSettings } from '../../src/cluster-file/plan/settings.js';
 import type { Seen } from '../../src/cluster-file/plan/types.js';
 import {
   allKinds,
@@ -60,6 +61,13 @@ describe('standby and floors', () => {
       expect(refusal(planned({ beta }, file))).toContain('would not begin in standby');
     },
   );
+
+  it('the entry of a generated key comes back in standby, and only a key that is still to be made needs none', () => {
+    const wanted = { ...WANTED, chains: [{ chainId: 'side-1', key: 'generate' as const, rpc: 'none' as const }] };
+    const standBy = (keyed: string[]) =>
+      firstSettings(wanted, entryOf('alpha'), keyed).chains.map((each) => each.standBy);
+    expect([standBy(['side-1']), standBy([])]).toEqual([[true], [undefined]]);
+  });
 
   it.each(HELD)('new settings keep %j', (held) => {
     const chains = [{ ...MAIN, limits: { roundMax: 500 } }];
