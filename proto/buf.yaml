@@ -1,4 +1,4 @@
-# What `npm run check:generated` demands of the messages, against the last release.
+# What `npm run suite generated` demands of the messages, against the last release.
 version: v2
 breaking:
   use:

@@ -23,7 +23,7 @@ jobs:
       - name: Test and make the release on Debian
         run: |
           docker build --file deploy/Dockerfile --build-arg RELEASE_FLAGS=--official-node --target build --tag build .
-          docker run --rm build sh -c 'npm run build && npm run test:release'
+          docker run --rm build sh -c 'npm run build && node test/release/release.mjs'
           docker run --rm --volume "$PWD/release:/out" build npm run release -- --official-node --out /out
       - uses: actions/upload-artifact@v6
         with:

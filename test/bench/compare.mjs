@@ -1,4 +1,4 @@
-// Compares this checkout with other built checkouts in one run: `npm run bench:compare -- DIR…`.
+// Compares this checkout with other built checkouts in one run: `node test/bench/compare.mjs DIR…`.
 // Each has a 2-of-3 cluster, and they are asked in turn, a few votes at a time. So a slow minute of
 // the machine hits all of them alike. `--turns N`: how often. `--after N`: each cluster signs so
 // many votes before it is measured.

@@ -1,4 +1,4 @@
-// What `chains[].rpc` costs, against a mock chain of 180 validators: `npm run bench:rpc`.
+// What `chains[].rpc` costs, against a mock chain of 180 validators: `node test/bench/rpc.mjs`.
 // `--quick` only shows that it runs.
 
 import { fork } from 'node:child_process';

@@ -1,7 +1,7 @@
 // Runs the Helm chart with real pods: three nodes in three zones, and a CometBFT chain that is
 // signed for. They are in a machine of their own, made of namespaces (`machine/`).
 //
-// `npm run test:kubernetes`. `--only TEXT`: only the events with this text, after the installation.
+// `node test/kubernetes/kubernetes.mjs`. `--only TEXT`: only the events with this text, after the installation.
 // `--only 'no event'`: only the installation.
 // `--keep`: leaves the folder with all logs. `--by-hand`: only the nodes and the chain, to try the
 // documentation (docs/kubernetes.md) there.

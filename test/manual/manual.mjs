@@ -1,7 +1,7 @@
 // Follows the tutorial and the move by hand, with the commands of their pages and real nodes.
 // Each walk has a network namespace with only loopback, so the pages' ports and addresses are its own.
 //
-// `npm run test:manual`. `--only NAME`: one procedure of `procedures.mjs`.
+// `node test/manual/manual.mjs`. `--only NAME`: one procedure of `procedures.mjs`.
 
 import { isolated, noIsolation } from '../interop/isolated.mjs';
 import { install } from '../support/chain/nodes.mjs';

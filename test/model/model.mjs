@@ -1,4 +1,4 @@
-// Checks the model of the safety argument (test/model/README.md): `npm run model`.
+// Checks the model of the safety argument (test/model/README.md): `node test/model/model.mjs`.
 // The real rules must hold in every reachable state. Each broken rule must be refuted.
 //   --only TEXT   runs the variants whose names contain it
 //   --trace       also prints the counterexamples, with the changes of each step

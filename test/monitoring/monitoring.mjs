@@ -1,4 +1,4 @@
-// Checks the alerts with Prometheus, from Debian: `npm run test:monitoring`. First promtool gives
+// Checks the alerts with Prometheus, from Debian: `node test/monitoring/monitoring.mjs`. First promtool gives
 // each rule series that are written for it, and plays whole incidents, and random outages from `--seeds N`. Then a real Prometheus
 // scrapes real cosigners.
 

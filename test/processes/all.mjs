@@ -1,4 +1,4 @@
-// Runs each story with real cosigners, also after one has failed: `npm run test:processes`.
+// Runs each story with real cosigners, also after one has failed: `node test/processes/all.mjs`.
 
 import { join } from 'node:path';
 import { checkProgram, suite, test } from '../support/suite.mjs';

@@ -144,7 +144,7 @@ const FAILOVERS = {
 };
 
 const namesOf = (product) => Object.keys(FAILOVERS).map((what) => `${product} ${what}`);
-// `npm run test:redis` has the modes of Redis.
+// `node test/redis/redis.mjs` has the modes of Redis.
 const { chosen } = suite({ parts: [...namesOf('redis'), 'valkey modes', ...namesOf('valkey')] });
 for (const product of new Set(chosen.map((name) => name.split(' ')[0]))) {
   const { reason } = install(product);

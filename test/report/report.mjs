@@ -1,4 +1,4 @@
-// Measures the figures of docs/performance.md, and writes them there: `npm run report`. Give it the
+// Measures the figures of docs/performance.md, and writes them there: `node test/suites/with-node.mjs pinned node test/report/report.mjs`. Give it the
 // machine for an hour, as root. A part that fails does not keep the next from running.
 
 import { join } from 'node:path';

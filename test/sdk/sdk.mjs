@@ -1,5 +1,5 @@
 // A validator's life on a real Cosmos SDK chain, with a real Prometheus and the shipped rules:
-// `npm run test:sdk`. `--only STEP` (repeatable) chooses among `steps.mjs`. `--pictures DIR` keeps a
+// `node test/sdk/sdk.mjs`. `--only STEP` (repeatable) chooses among `steps.mjs`. `--pictures DIR` keeps a
 // screenshot of the page in each state.
 
 import { execFileSync } from 'node:child_process';

@@ -3,13 +3,26 @@
 // A form is `[seconds, command]`. The time only ends a check that hangs. A submission must pass the
 // `short` forms, `--all` runs the `long` ones, and `both` is in either.
 
-/** The short form has what leans most on Node itself: TLS, HTTP/2, the launcher and real processes. */
+/** The tests that lean most on Node itself: TLS, HTTP/2 and the launcher. */
+const NEAR_NODE = [
+  'net/test/peer/',
+  'net/test/pki/',
+  'net/test/grpc-guard/',
+  'privval/test/grpc-calls',
+  'privval/test/grpc-chains',
+  'cli/test/launcher',
+];
+const group = (name, flags = '') => `npm run build && TEST_GROUP=${name} npx vitest run${flags}`;
+
 function underNode(which, called) {
   const under = `node test/suites/with-node.mjs ${which}`;
   return {
     name: `node-${which}`,
     shows: `tests and real cosigners under ${called}`,
-    short: [600, `${under} npm run test:node`],
+    short: [
+      600,
+      `${under} npx vitest run ${NEAR_NODE.join(' ')} && ${under} node test/processes/kill.mjs --seconds 15`,
+    ],
     long: [2400, `${under} .ci/run --only test --only scenarios --only clusters --only processes`],
   };
 }
@@ -19,7 +32,7 @@ function underNode(which, called) {
  * has the members' certificates, so it takes the place of a member that the others keep from the CPU for 250 ms.
  */
 function fuzz(minutes, targets, more = '') {
-  const run = (time, names) => `npm run fuzz -- --minutes ${time}${more} --only ${names.join(' --only ')}`;
+  const run = (time, names) => `node test/fuzz/fuzz.mjs --minutes ${time}${more} --only ${names.join(' --only ')}`;
   return [run(minutes.targets, targets), run(minutes.peer, ['peer']), run(minutes.liar, ['cosigner'])].join(' && ');
 }
 
@@ -30,25 +43,24 @@ export const SUITES = [
     shows: 'the tests of each package, the architecture and the public surface',
     both: [900, 'npm test'],
   },
-  { name: 'lint', shows: 'the style of all code', both: [120, 'npm run lint'] },
+  { name: 'lint', shows: 'the style of all code, and the types of the source', both: [420, 'npm run lint'] },
   { name: 'workflows', shows: 'actionlint accepts the workflows', both: [400, 'node test/release/workflows.mjs'] },
-  { name: 'typecheck', shows: 'the types', both: [300, 'npm run typecheck'] },
   {
     name: 'generated',
     shows: 'generated files are current, and released messages still fit',
-    both: [300, 'npm run check:generated'],
+    both: [300, 'node proto/generate.mjs --check && node deploy/helm/generate.mjs --check'],
   },
   { name: 'demo', shows: 'the demo of the README', both: [300, 'npm run demo -- --plain'] },
   {
     name: 'scenarios',
     shows: "an operator's procedures on running clusters, many seeds, and hours of simulated time",
-    both: [600, 'npm run test:scenarios'],
+    both: [600, group('scenarios')],
   },
   {
     name: 'clusters',
     shows: 'whole clusters, also on the homes of each release',
-    short: [600, 'npm run test:clusters -- --mode short'],
-    long: [1200, 'npm run test:clusters'],
+    short: [600, group('clusters', ' --mode short')],
+    long: [1200, group('clusters')],
   },
   {
     name: 'kills',
@@ -63,7 +75,7 @@ export const SUITES = [
   {
     name: 'processes',
     shows: 'those four, and restores, emptied volumes and backups',
-    long: [1200, 'npm run test:processes'],
+    long: [1200, 'node test/processes/all.mjs'],
   },
   {
     name: 'fleet-of-3',
@@ -75,38 +87,46 @@ export const SUITES = [
     shows: '256 chains on five cosigners',
     long: [1200, 'node test/processes/fleet.mjs --members 5'],
   },
-  { name: 'horcrux', shows: 'real files of Horcrux become a cluster', both: [300, 'npm run test:horcrux'] },
-  { name: 'grpc', shows: 'gRPC in three modes, with another client', both: [300, 'npm run test:grpc'] },
-  { name: 'certs', shows: 'certificates for nodes, against OpenSSL', long: [300, 'npm run test:certs'] },
-  { name: 'secrets', shows: 'the recipes for Vault, PKCS#11, a TPM and KMS', long: [900, 'npm run test:secrets'] },
+  {
+    name: 'horcrux',
+    shows: 'real files of Horcrux become a cluster',
+    both: [300, 'node test/processes/from-horcrux.mjs'],
+  },
+  { name: 'grpc', shows: 'gRPC in three modes, with another client', both: [300, 'node test/grpc-client/modes.mjs'] },
+  { name: 'certs', shows: 'certificates for nodes, against OpenSSL', long: [300, 'node test/certs/openssl.mjs'] },
+  {
+    name: 'secrets',
+    shows: 'the recipes for Vault, PKCS#11, a TPM and KMS',
+    long: [900, 'node test/secrets/recipes.mjs'],
+  },
   {
     name: 'redis',
     shows: 'a real Redis hangs, dies, empties and fills',
-    short: [400, 'npm run test:redis'],
-    long: [600, 'npm run test:redis -- --doctor'],
+    short: [400, 'node test/redis/redis.mjs'],
+    long: [600, 'node test/redis/redis.mjs --doctor'],
   },
   {
     name: 'redis-failovers',
     shows: 'Redis and Valkey fail over under load',
-    long: [1800, 'npm run test:redis-failovers'],
+    long: [1800, 'node test/redis/failovers.mjs'],
   },
   {
     name: 'monitoring',
     shows: 'a real Prometheus raises the alerts',
-    short: [600, 'npm run test:monitoring'],
-    long: [2400, 'npm run test:monitoring -- --seeds 1000'],
+    short: [600, 'node test/monitoring/monitoring.mjs'],
+    long: [2400, 'node test/monitoring/monitoring.mjs --seeds 1000'],
   },
   {
     name: 'sdk',
     shows: 'jail, upgrades, a rotation and a tombstone on a Cosmos SDK chain, and the alerts for each',
-    long: [3600, 'npm run test:sdk'],
+    long: [3600, 'node test/sdk/sdk.mjs'],
   },
   {
     name: 'notify',
     shows: 'one message for each incident on a Cosmos SDK chain, and none for planned work, at mock receivers',
     long: [3600, 'node test/sdk/notify/notify.mjs'],
   },
-  { name: 'browser', shows: 'the page in Chromium', both: [400, 'npm run test:browser'] },
+  { name: 'browser', shows: 'the page in Chromium', both: [400, 'node test/browser/page.mjs'] },
   {
     name: 'chaos',
     shows: 'faults beside a voting validator; late votes are allowed, because the machine may be busy',
@@ -121,13 +141,17 @@ export const SUITES = [
   {
     name: 'chaos-sick',
     shows: '[one machine is sick for a minute](chaos/sick/README.md), on a real chain',
-    long: [5400, 'npm run chaos:sick -- --jobs 2'],
+    long: [5400, 'node test/chaos/sick/sick.mjs --jobs 2'],
   },
-  { name: 'chaos-sick-of-5', shows: 'two of five are sick', long: [1800, 'npm run chaos:sick -- --cluster 3-of-5'] },
+  {
+    name: 'chaos-sick-of-5',
+    shows: 'two of five are sick',
+    long: [1800, 'node test/chaos/sick/sick.mjs --cluster 3-of-5'],
+  },
   {
     name: 'power-cuts',
     shows: 'behind a relay, 100 power cuts cost no block',
-    long: [3600, 'npm run chaos:sick -- --relay --strikes 100 --only power-cut --jobs 2'],
+    long: [3600, 'node test/chaos/sick/sick.mjs --relay --strikes 100 --only power-cut --jobs 2'],
   },
   {
     name: 'fuzz',
@@ -139,85 +163,97 @@ export const SUITES = [
       fuzz({ targets: 25, peer: 10, liar: 10 }, ['tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http']),
     ],
   },
-  { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
-  { name: 'release', shows: 'a release is made and installed', long: [600, 'npm run test:release'] },
+  { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'node test/release/installs.mjs'] },
+  { name: 'release', shows: 'a release is made and installed', long: [600, 'node test/release/release.mjs'] },
   {
     name: 'upgrade',
     shows: 'a rolling upgrade from 0.4.0 and back; older peers are refused, and their homes open',
-    short: [900, 'npm run test:upgrade -- --quick'],
-    long: [3600, 'npm run test:upgrade'],
+    short: [900, 'node test/upgrade/rolling.mjs --quick'],
+    long: [3600, 'node test/upgrade/rolling.mjs'],
   },
   { name: 'renderings', shows: 'the Helm chart renders', both: [600, 'node test/kubernetes/chart.mjs'] },
   {
     name: 'kubernetes',
     shows: 'real pods in three zones',
-    short: [600, "npm run test:kubernetes -- --only 'no event'"],
-    long: [2400, 'npm run test:kubernetes'],
+    short: [600, "node test/kubernetes/kubernetes.mjs --only 'no event'"],
+    long: [2400, 'node test/kubernetes/kubernetes.mjs'],
   },
   {
     name: 'cluster-file',
     shows: '`cluster apply` with kills, old files and faulty machines',
     // The tests of a file share a cluster, so later failures would only push the cause off the last page.
-    both: [1800, 'npm run test:cluster-file -- --bail 1'],
+    both: [1800, group('cluster-file', ' --bail 1')],
   },
   {
     name: 'apply',
     shows: '[each job from one file](apply/README.md), through a real sshd and systemd',
-    short: [600, 'npm run test:apply -- --only move'],
-    long: [3600, 'npm run test:apply'],
+    short: [600, 'node test/apply/apply.mjs --only move'],
+    long: [3600, 'node test/apply/apply.mjs'],
   },
   {
     name: 'operations',
     shows: 'each operation in homes and through sshd, also interrupted; cosigners of 0.3.0',
-    long: [3600, 'npm run test:apply -- --only operations'],
+    long: [3600, 'node test/apply/apply.mjs --only operations'],
   },
   {
     name: 'manual',
     shows: 'the tutorial and the move by hand, with the commands of their pages',
-    both: [600, 'npm run test:manual'],
+    both: [600, 'node test/manual/manual.mjs'],
   },
-  { name: 'conformance', shows: 'the protocol, beside the reference signer', both: [600, 'npm run test:conformance'] },
+  {
+    name: 'conformance',
+    shows: 'the protocol, beside the reference signer',
+    both: [600, 'node test/conformance/conformance.mjs'],
+  },
   {
     name: 'interop',
     shows: '[real nodes of every family](interop/README.md)',
-    short: [600, "npm run test:interop -- --only '0.38.25 tcp'"],
-    long: [3600, 'npm run test:interop'],
+    short: [600, "node test/interop/interop.mjs --only '0.38.25 tcp'"],
+    long: [3600, 'node test/interop/interop.mjs'],
   },
-  { name: 'vectors', shows: 'our test vectors come out the same', long: [1800, 'npm run vectors -- --check'] },
-  { name: 'moves', shows: 'validators move from a key file, tmkms and Horcrux', long: [3600, 'npm run test:moves'] },
+  {
+    name: 'vectors',
+    shows: 'our test vectors come out the same',
+    long: [1800, 'node test/vectors/vectors.mjs --check'],
+  },
+  {
+    name: 'moves',
+    shows: 'validators move from a key file, tmkms and Horcrux',
+    long: [3600, 'node test/interop/moves.mjs'],
+  },
   { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
   {
     name: 'soak',
     shows: 'memory stays bounded for half an hour, under the Node that a release ships',
-    long: [2400, 'node test/suites/with-node.mjs pinned npm run test:soak'],
+    long: [2400, 'node test/suites/with-node.mjs pinned node test/soak/soak.mjs'],
   },
   {
     name: 'refreshes',
     shows: '[an hour of new key shares](interop/README.md#changes-of-epoch-at-length) on real chains, under that Node',
-    long: [4500, 'node test/suites/with-node.mjs pinned npm run test:changes -- --only hour'],
+    long: [4500, 'node test/suites/with-node.mjs pinned node test/interop/changes.mjs --only hour'],
   },
   {
     name: 'soak-fleet',
     shows: '200 chains with conflicting nodes, a kill and a refresh, under that Node',
-    long: [2400, 'node test/suites/with-node.mjs pinned npm run test:soak-fleet'],
+    long: [2400, 'node test/suites/with-node.mjs pinned node test/soak/fleet.mjs'],
   },
-  { name: 'bench-rpc', shows: 'what watching a chain costs', long: [600, 'npm run bench:rpc -- --quick'] },
+  { name: 'bench-rpc', shows: 'what watching a chain costs', long: [600, 'node test/bench/rpc.mjs --quick'] },
   {
     name: 'mutants',
     shows: 'each safety rule has a test that fails without it',
-    short: [600, 'npm run test:mutants -- mark'],
-    long: [5400, 'npm run test:mutants'],
+    short: [600, 'node test/mutants/mutants.mjs mark'],
+    long: [5400, 'node test/mutants/mutants.mjs'],
   },
   {
     name: 'stryker',
     shows: 'each generated mutant of the gate, share release, backups and recovery is killed or explained',
-    long: [1800, 'npm run test:stryker'],
+    long: [1800, 'node test/mutants/stryker/stryker.mjs'],
   },
   {
     name: 'model',
     shows: '[the safety argument in TLA+](../test/model/README.md)',
-    short: [400, "npm run model -- --only '2 of 3, two HRSs'"],
-    long: [1800, 'npm run model'],
+    short: [400, "node test/model/model.mjs --only '2 of 3, two HRSs'"],
+    long: [1800, 'node test/model/model.mjs'],
   },
   {
     name: 'simulate',
@@ -249,6 +285,14 @@ export const SUITES = [
     short: [300, 'npm run simulate -- --schedules 60 --sick 1'],
     long: [7200, 'npm run simulate -- --schedules 10000 --sick 1'],
   },
-  { name: 'simulate-mutants', shows: 'the simulator finds planted bugs', long: [7200, 'npm run simulate:mutants'] },
-  { name: 'every-step', shows: 'a fault at every step of a change of epoch', long: [3600, 'npm run test:every-step'] },
+  {
+    name: 'simulate-mutants',
+    shows: 'the simulator finds planted bugs',
+    long: [7200, 'node test/simulate/mutants.mjs'],
+  },
+  {
+    name: 'every-step',
+    shows: 'a fault at every step of a change of epoch',
+    long: [3600, 'npx vitest run every-step --mode every-step --testTimeout 1200000 --reporter verbose'],
+  },
 ];

@@ -1,5 +1,5 @@
 /**
- * Reads test vectors. Our own are in the tree, and `npm run vectors` makes them. Those that other
+ * Reads test vectors. Our own are in the tree, and `node test/vectors/vectors.mjs` makes them. Those that other
  * projects publish are not. They are read from the directory that QUORUMSIGN_VECTORS names: RFC 9591 as
  * it is published, and an optional collection of JSON files (CONTRIBUTING.md).
  */

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
@@ -22,14 +23,28 @@ it('the page has the suites that .ci/run runs', async () => {
   await expect(head + rows.join('')).toMatchFileSnapshot(path('test/SUITES.md'));
 });
 
-it('every script that checks something is a suite, or is named as left out', () => {
-  const scripts = Object.keys(JSON.parse(readFileSync(path('package.json'), 'utf8')).scripts);
-  const named = `${rows.join('')}${readFileSync(path('CONTRIBUTING.md'), 'utf8')}`.match(/(?<=npm run )[\w:-]+/g);
-  // test:chain is two rows of test:interop.
-  const checks = scripts.filter(
-    (name) => /^(test:|bench|fuzz|simulate|chaos|model)/.test(name) && name !== 'test:chain',
+const git = (...args: string[]) => spawnSync('git', args, { cwd: path(''), encoding: 'utf8' }).stdout;
+
+it('every program and every filter that a suite names is there', () => {
+  const [commands, files] = [rows.join(''), git('ls-files', '*.mjs', '*.test.ts')];
+  // Vitest takes no notice of a filter that matches nothing, as long as another matches.
+  const filters = [...commands.matchAll(/vitest run((?: \w[\w/-]*)+)/g)].flatMap(([, words]) =>
+    words.trim().split(' '),
   );
-  expect(checks.filter((name) => !named?.includes(name))).toEqual([]);
+  expect(filters.length).toBeGreaterThan(5);
+  expect([...commands.match(/[\w/-]+\.mjs/g), ...filters].filter((each) => !files.includes(each))).toEqual([]);
+});
+
+it('every harness is run by a suite or another harness, or is named as left out', () => {
+  const read = (file: string) => readFileSync(path(file), 'utf8');
+  const named = rows.join('') + read('CONTRIBUTING.md') + read('package.json');
+  const stories = /STORIES = '(.*)'/.exec(read('test/processes/all.mjs'))[1].split(' ');
+  const harnesses = git('grep', '-lE', '^(const .* = )?suite\\(', '--', 'test/*.mjs').trim().split('\n');
+  const isStarted = (file: string) =>
+    stories.some((name) => file === `test/processes/${name}.mjs`) ||
+    git('grep', '-lE', `['/]${basename(file)}'`, '--', 'test/*.mjs') !== '';
+  expect(harnesses.length).toBeGreaterThan(20);
+  expect(harnesses.filter((file) => !named.includes(file) && !isStarted(file))).toEqual([]);
 });
 
 // macOS has no `timeout`.

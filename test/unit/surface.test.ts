@@ -27,7 +27,7 @@ describe('the built tree', () => {
   it('the snapshot has everything public that is there today', () => {
     const known = new Set(snapshot);
     const added = today.filter((line) => !known.has(line));
-    expect(added, 'run: npm run build && npm run surface').toEqual([]);
+    expect(added, 'run: npm run build && node test/surface/surface.mjs').toEqual([]);
   });
 
   it('lacks everything that is listed as removed', () => {

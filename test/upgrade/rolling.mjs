@@ -1,4 +1,4 @@
-// Upgrades from the real released commits to this tree, under votes: `npm run test:upgrade`.
+// Upgrades from the real released commits to this tree, under votes: `node test/upgrade/rolling.mjs`.
 // `-- --quick` takes only releases 0.3.0 and 0.4.0, and no real chain. `--only TEXT` runs the checks
 // with that text in their title, and `--keep` leaves homes and logs.
 

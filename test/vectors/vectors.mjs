@@ -1,4 +1,4 @@
-// Makes the project's own test vectors by running the real libraries: `npm run vectors`.
+// Makes the project's own test vectors by running the real libraries: `node test/vectors/vectors.mjs`.
 // With --check it writes nothing, and fails if a committed file differs. It needs Go, a C compiler
 // and cargo.
 //
@@ -39,7 +39,7 @@ const work = temporaryDirectory('vectors');
 for (const [path, text] of generate()) {
   const isSame = committed(path) === text;
   if (flags.check || isSame)
-    check(`${path} is what the libraries make`, isSame, 'Run npm run vectors, and read the difference.');
+    check(`${path} is what the libraries make`, isSame, 'Run node test/vectors/vectors.mjs, and read the difference.');
   else {
     writeFileSync(join(root, path), text);
     pass(`${path} is written anew`);
@@ -64,7 +64,7 @@ function generate() {
       const parts = outputs.flatMap((output) => output[name] ?? []);
       if (parts.length === 0) throw new Error(`No generator makes the vectors "${name}".`);
       const libraries = parts.flatMap((part) => part.libraries);
-      const file = Object.assign({ command: 'npm run vectors', libraries }, ...parts, { libraries });
+      const file = Object.assign({ command: 'node test/vectors/vectors.mjs', libraries }, ...parts, { libraries });
       return [`packages/${owner}/test/data/own-${name}.json`, `${JSON.stringify(file, undefined, 2)}\n`];
     }),
   );

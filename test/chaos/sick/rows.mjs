@@ -1,4 +1,4 @@
-// The rows of `npm run chaos:sick`.
+// The rows of `node test/chaos/sick/sick.mjs`.
 
 import { LASTING_SCENARIOS } from '@quorumsign/testkit/chaos';
 import { STRIKES } from './strikes.mjs';

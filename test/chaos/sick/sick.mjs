@@ -1,4 +1,4 @@
-// Makes cosigners sick beside a real chain: `npm run chaos:sick`. README.md describes the set-up.
+// Makes cosigners sick beside a real chain: `node test/chaos/sick/sick.mjs`. README.md describes the set-up.
 //
 //   --signer NAME      whose cosigners are sick
 //   --cluster T-of-N   2-of-3, with one sick cosigner; or 3-of-5, with two

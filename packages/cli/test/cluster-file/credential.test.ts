@@ -1,4 +1,4 @@
-// The scripts for a credential, beside a mock of systemd-creds. `npm run test:apply -- --only rented` has the real one.
+// The scripts for a credential, beside a mock of systemd-creds. `node test/apply/apply.mjs --only rented` has the real one.
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Machines in this process. Their homes, commands and cosigners are real. Only what root does is
- * played: `npm run test:apply` runs those scripts.
+ * played: `node test/apply/apply.mjs` runs those scripts.
  */
 
 import { generateKeyPairSync, randomBytes } from 'node:crypto';

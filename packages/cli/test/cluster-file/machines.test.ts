@@ -1,4 +1,4 @@
-// What is checked of a machine, and what a login may be like. `npm run test:apply` has the real ones.
+// What is checked of a machine, and what a login may be like. `node test/apply/apply.mjs` has the real ones.
 
 import { expect, it } from 'vitest';
 import { clusterSchema } from '../../src/cluster-file/file/schema.js';

@@ -1,4 +1,4 @@
-/** A relay's machine in the lab. The relay and its files are real. `npm run test:apply` runs root's scripts. */
+/** A relay's machine in the lab. The relay and its files are real. `node test/apply/apply.mjs` runs root's scripts. */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { silentLogger, systemClock } from '@quorumsign/base';

@@ -1,7 +1,7 @@
 /**
  * Something goes wrong in the middle of a change of epoch. A step is one thing that one cosigner
- * does: it takes a frame, ends a write, or computes. `npm run test:scenarios` tries some steps of each
- * change, and `npm run test:every-step` tries them all.
+ * does: it takes a frame, ends a write, or computes. `npm run suite scenarios` tries some steps of each
+ * change, and `npm run suite every-step` tries them all.
  */
 
 import { describe, expect, it } from 'vitest';
