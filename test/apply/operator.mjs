@@ -41,7 +41,9 @@ export class Operator {
   start(args) {
     // Release 0.3.0 seals nothing, and has no such flag.
     const passphrase = this.program === program ? ['--offline-passphrase-file', `${this.desk}.pass`] : [];
-    const started = launch(this.program, [...args, ...passphrase], { cwd: this.desk });
+    // What follows `--` is no flag.
+    const end = args.includes('--') ? args.indexOf('--') : args.length;
+    const started = launch(this.program, args.toSpliced(end, 0, ...passphrase), { cwd: this.desk });
     this.screen = started.printed;
     return started;
   }
