@@ -1,5 +1,5 @@
 // Removes each safety rule once, in a copy of the tree, and checks that a test fails:
-// `node test/mutants/mutants.mjs`. `-- TEXT` runs those whose rule contains the text. There is a copy for
+// `node test/mutants/mutants.mjs`. `TEXT` runs those whose rule contains the text. There is a copy for
 // each core. A mutant that survives is a rule without a test.
 
 import { spawn } from 'node:child_process';

@@ -1,6 +1,6 @@
 // Plants bugs in the safety-relevant code, one at a time, in a copy of the tree. The simulator must
 // find each of them: `node test/simulate/mutants.mjs`. A mutant that survives is a hole in the simulator.
-// `-- TEXT...` runs those whose name contains one of the texts.
+// `TEXT...` runs those whose name contains one of the texts.
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

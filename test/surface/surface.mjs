@@ -1,7 +1,7 @@
 // The public surface of a built checkout, as sorted lines.
 //
-//   node test/surface/surface.mjs                       adds what this tree has to snapshot.txt
-//   node test/surface/surface.mjs --print            only prints the lines
+//   node test/surface/surface.mjs            adds what this tree has to snapshot.txt
+//   node test/surface/surface.mjs --print    only prints the lines
 //
 // The command never takes a line out. test/unit/surface.test.ts compares the snapshot with the tree.
 

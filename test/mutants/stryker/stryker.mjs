@@ -1,5 +1,5 @@
 // Lets StrykerJS plant every small bug that it knows in the code that guards keys and votes, in a copy
-// of the tree: `node test/mutants/stryker/stryker.mjs [-- TARGET...]`. Each must fail a test, or be in `explained.mjs`.
+// of the tree: `node test/mutants/stryker/stryker.mjs [TARGET...]`. Each must fail a test, or be in `explained.mjs`.
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
