@@ -251,7 +251,7 @@ const CLUSTER_FILE = [
     ['paused homes have one reset number', 'resetOf(machine) === reset', 'true'],
     ['a refusal is no pause', '!isUnconfirmed(answer)', 'false'],
     ['a pause is on the disk', '!held.includes(chainId)', 'false'],
-    ['a pause prints the highest state', 'compareHrs(b, a)', 'compareHrs(a, b)'],
+    ['a pause prints the highest state', 'highestOf(stored.map(({ mark }) => mark))', 'stored[0]?.mark'],
   ],
 ];
 

@@ -2,11 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { splitAddress } from '../../packages/base/src/host-port.js';
 import { isMemberAddress } from '../../packages/core/src/epochs/planning/epoch-change.js';
-import { parsePlace } from '../../packages/daemon/src/redis/client.js';
 import { parseListenAddress } from '../../packages/net/src/http/listen-address.js';
 import { checkPeers } from '../../packages/net/src/peer/options.js';
-import { splitAddress } from '../../packages/net/src/peer/tcp-probe.js';
 import { parseGrpcListen, parseNodeAddress } from '../../packages/privval/src/channel/node-address.js';
 
 const ALL = 'listen member node grpc peer redis';
@@ -54,7 +53,7 @@ describe('HOST:PORT', () => {
 
   it('is read without an error from Redis', () => {
     for (const [text, callers, host, port] of ADDRESSES)
-      expect(parsePlace(text), text).toMatchObject(callers.includes('redis') ? { host, port } : { port: Number.NaN });
+      expect(splitAddress(text), text).toMatchObject(callers.includes('redis') ? { host, port } : { port: Number.NaN });
   });
 });
 

@@ -42,6 +42,12 @@ export function parseHostPort(
   return port > PORT_MAX ? { problem: 'port-too-high' } : { host, port };
 }
 
+/** For an address from a program. It never throws, because the attempt to connect or listen reports a bad one. */
+export function splitAddress(address: string): HostPort {
+  const parsed = parseHostPort(address, 'any');
+  return 'problem' in parsed ? { host: address, port: Number.NaN } : parsed;
+}
+
 /** The id in `tcp://ID@HOST:PORT`. That is the address of a relay, because a node of CometBFT keeps no identity. */
 export function pinnedIdOf(address: string): string | undefined {
   return /^(?:tcp:\/\/)?([0-9a-f]{40})@/i.exec(address)?.[1]?.toLowerCase();

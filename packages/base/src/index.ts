@@ -19,7 +19,7 @@ export {
   versionKey,
   versionLine,
 } from './formats.js';
-export { type HostPort, parseHostPort, pinnedIdOf } from './host-port.js';
+export { type HostPort, parseHostPort, pinnedIdOf, splitAddress } from './host-port.js';
 export { readInput } from './input-file.js';
 export { type Logger, type LogLevel, silentLogger } from './logger.js';
 export { errnoOf, isMissing, isProblem, messageOf, Problem, refused, refusedUnchanged, usageError } from './problem.js';

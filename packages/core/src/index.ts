@@ -51,7 +51,7 @@ export { pauseStopped, type StoppedPauseRefusal } from './recovery/pause.js';
 export { approveRecovery, planRecovery } from './recovery/plan-recovery.js';
 export { type RecoveredHome, recoveredRecords } from './recovery/recovered-records.js';
 export { planReset, type ResetClaim, type ResetPlan, type ResetRefusal, type ResetVerdict } from './recovery/reset.js';
-export type { DatedHeight, ResetEvidence } from './recovery/reset-evidence.js';
+export type { ResetEvidence } from './recovery/reset-evidence.js';
 export type {
   ClaimedSignature,
   HomeContents,
@@ -72,6 +72,7 @@ export { CosignerCore } from './signing/core.js';
 export { Driver } from './signing/driver.js';
 export { type Epoch, FIRST_EPOCH } from './signing/epoch.js';
 export { storeName } from './signing/fence/own-position.js';
+export { highestOf } from './signing/holds/agreement.js';
 export type { ChainEvidence, Claim, Evidence } from './signing/holds/claims.js';
 export { firstChainRecords, firstStoreRecords } from './signing/holds/first-records.js';
 export { askGate } from './signing/holds/gate.js';
@@ -79,6 +80,7 @@ export { holdText, refusalText, secondSignerText, warningText } from './signing/
 export { storedHandOver } from './signing/holds/hand-over.js';
 export type { Order, OrderDone, OrderOutcome } from './signing/holds/orders.js';
 export {
+  type DatedHeight,
   judgeQuietBlocks,
   type QuietCommit,
   type QuietEndpoint,

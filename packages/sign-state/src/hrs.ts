@@ -43,3 +43,8 @@ export function formatHrs({
 export function hrsKey(hrs: Hrs): string {
   return `${hrs.height}/${hrs.round}/${STEP_NUMBER[hrs.step]}`;
 }
+
+/** `Math.max` for heights. */
+export function maxHeight(first: bigint, ...others: readonly (bigint | undefined)[]): bigint {
+  return others.reduce<bigint>((max, each) => (each !== undefined && each > max ? each : max), first);
+}

@@ -1,6 +1,6 @@
 export { SignStateError } from './errors.js';
 export { assertExtensionOf } from './extension-rule.js';
-export { compareHrs, formatHrs, type Hrs, hrsKey, ROUND_MAX, STEP_NUMBER, type Step } from './hrs.js';
+export { compareHrs, formatHrs, type Hrs, hrsKey, maxHeight, ROUND_MAX, STEP_NUMBER, type Step } from './hrs.js';
 export { decodeMarkRecord, encodeMarkRecord, floorMark, isFloor, type MarkRecord } from './mark-record.js';
 export { chainOfKeyId, isNextKeyId, NEXT_KEY_ID_EXTRA_BYTES, nextKeyId } from './next-key-id.js';
 export {

@@ -50,7 +50,7 @@ export const EPOCHS_BUGS = [
     [
       {
         file: `${EPOCHS}/proofs/carried-marks.ts`,
-        from: '[...chosen.flatMap(({ marks }) => marks.get(chainId) ?? []), ',
+        from: '[...chosen.map(({ marks }) => marks.get(chainId)), ',
         to: '[',
       },
       NO_RESULTS,
@@ -62,15 +62,15 @@ export const EPOCHS_BUGS = [
     [
       {
         file: `${EPOCHS}/proofs/carried-marks.ts`,
-        from: 'found === undefined || compareHrs(mark, found) > 0 ? mark : found',
-        to: 'found === undefined || compareHrs(mark, found) < 0 ? mark : found',
+        from: 'highestOf(marks);',
+        to: 'highestOf(marks.filter((each) => each && marks.every((other) => !other || compareHrs(each, other) <= 0)));',
       },
     ],
     CONTRARY,
   ),
   bug(
     'a member begins without its own marks',
-    [{ file: `${EPOCHS}/proofs/carried-marks.ts`, from: ', ...(own ? [own] : [])]', to: ']' }],
+    [{ file: `${EPOCHS}/proofs/carried-marks.ts`, from: ', own], wallMs', to: '], wallMs' }],
     CONTRARY,
   ),
   bug(

@@ -3,7 +3,7 @@
 import { isNextKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { bytesToHex, NOTHING } from '../signing/bytes.js';
 import type { Epoch } from '../signing/epoch.js';
-import { distinct, grouped } from './lists.js';
+import { distinct } from './lists.js';
 import type { HeldEpoch, PlannedShares, RecoveryDraft } from './outcome.js';
 import type { HomeKnowledge, KnownEpoch, KnownKey, KnownShares } from './types.js';
 
@@ -61,7 +61,7 @@ export function heldShares(homes: readonly HomeKnowledge[]): HeldShares[] {
       return { home, folder, of: { epoch, threshold, members } };
     }),
   );
-  return [...grouped(all, ({ of }) => descriptionOf(of)).values()]
+  return [...Map.groupBy(all, ({ of }) => descriptionOf(of)).values()]
     .flatMap((same) => {
       const holders = distinct(same.map(({ home }) => home)).map((home) => ({
         home,
@@ -116,8 +116,8 @@ export function usableShares({ holders, ...described }: HeldShares): UsableShare
     const keys = new Map(folders.flatMap(({ chains }) => chains.map((each) => [each.chainId, each] as const)));
     return [...keys.values()].map((each) => ({ ...each, cosigner: home.cosigner }));
   });
-  const found = [...grouped(held, ({ chainId }) => chainId).values()].flatMap((ofChain) => {
-    const fitting = grouped(ofChain, ({ key, sharing }) => `${bytesToHex(key)} ${bytesToHex(sharing ?? NOTHING)}`);
+  const found = [...Map.groupBy(held, ({ chainId }) => chainId).values()].flatMap((ofChain) => {
+    const fitting = Map.groupBy(ofChain, ({ key, sharing }) => `${bytesToHex(key)} ${bytesToHex(sharing ?? NOTHING)}`);
     const [most = []] = [...fitting.values()].sort((a, b) => b.length - a.length);
     return most[0] === undefined ? [] : { ...most[0], holders: most.map(({ cosigner }) => cosigner) };
   });

@@ -21,7 +21,7 @@ import {
   sentResetNumber,
 } from '../signing/resets/chain-resets.js';
 import type { RestoredStore } from '../signing/storage/records.js';
-import { distinct, grouped, sortedBy } from './lists.js';
+import { distinct, sortedBy } from './lists.js';
 import type { ClaimedSignature, HomeContents, KnowledgeDeps, KnownChain, KnownIntent, KnownSigned } from './types.js';
 
 /** A node that waits at a height asks for the proposal and the two votes of its round. */
@@ -71,7 +71,7 @@ export function knownChains(given: HomeContents, deps: KnowledgeDeps): KnownChai
  * and only a retired store knows of the reset.
  */
 function sinceResets({ stores, history }: HomeContents): ClaimedSignature[] {
-  const ofChains = grouped(history.signatures, ({ signBytes }) => tryParseSignBytes(signBytes)?.chainId ?? '');
+  const ofChains = Map.groupBy(history.signatures, ({ signBytes }) => tryParseSignBytes(signBytes)?.chainId ?? '');
   return [...ofChains].flatMap(([chainId, signatures]) => {
     const resetDates = stores.map(({ state }) => state.resets?.get(chainId)?.resetMs ?? 0);
     const sinceMs = Math.max(0, ...resetDates.filter((ms) => signatures.some(({ atMs = 0 }) => atMs > ms)));
@@ -115,7 +115,7 @@ function underCurrentResets(contents: HomeContents, deps: KnowledgeDeps): KnownC
     ({ signBytes, resetNumber = 0 }) => resetNumber >= resetNumberHere(tryParseSignBytes(signBytes)?.chainId ?? ''),
   );
   sources.push({ place, isRetired: false, signed: byChain(lastVerified(signatures, contents, deps)) });
-  const intended = grouped(
+  const intended = Map.groupBy(
     logs.flatMap(({ intents }) => intents.flatMap(({ signBytes }) => tryParseSignBytes(signBytes) ?? [])),
     ({ chainId }) => chainId,
   );
@@ -157,7 +157,7 @@ function lastVerified(claims: readonly ClaimedSignature[], home: HomeContents, d
     return message === undefined ? [] : { message, signature };
   });
   const found: KnownSigned[] = [];
-  for (const [chainId, ofChain] of grouped(parsed, ({ message }) => message.chainId)) {
+  for (const [chainId, ofChain] of Map.groupBy(parsed, ({ message }) => message.chainId)) {
     const keys = keysOf(chainId, home);
     let top = 0n;
     for (const { message, signature } of ofChain.toSorted((a, b) => compareHrs(b.message, a.message))) {
@@ -188,7 +188,7 @@ function lastSigned(chainId: string, sources: readonly Source[]): KnownSigned[] 
   const all = sources
     .filter(({ isRetired }) => !(isRetired && isKnown))
     .flatMap(({ place, signed }) => (signed.get(chainId) ?? []).map((each) => ({ ...each, place })));
-  const messages = grouped(
+  const messages = Map.groupBy(
     all,
     ({ mark }) => `${hrsKey(mark)} ${bytesToHex(mark.signBytes?.bytes ?? Uint8Array.of())}`,
   );
@@ -219,7 +219,7 @@ function openIntents(
     .filter(({ height }) => height >= (signed[0]?.mark.height ?? 0n))
     .sort((a, b) => compareHrs(b, a))
     .map((each) => ({ height: each.height, round: each.round, step: each.step, digest: digestOf(each, deps) }));
-  const byHeight = grouped(
+  const byHeight = Map.groupBy(
     distinct(open, ({ digest }) => digest),
     ({ height }) => `${height}`,
   );
@@ -231,11 +231,11 @@ function openIntents(
 
 /** @param falling - of one height, the highest step first */
 function lastSteps<T>(falling: readonly T[], stepOf: (item: T) => string): T[] {
-  return [...grouped(falling, stepOf).values()]
+  return [...Map.groupBy(falling, stepOf).values()]
     .slice(0, STEPS_KEPT)
     .flatMap((ofStep) => ofStep.slice(0, MESSAGES_KEPT));
 }
 
 function byChain(signed: readonly KnownSigned[]): Map<string, KnownSigned[]> {
-  return grouped(signed, ({ mark }) => mark.chainId);
+  return Map.groupBy(signed, ({ mark }) => mark.chainId);
 }

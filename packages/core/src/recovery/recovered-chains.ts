@@ -10,7 +10,6 @@ import type { ChainResets } from '../signing/resets/chain-resets.js';
 import { safetyMargin } from '../signing/safety-margin.js';
 import type { ChainRecord } from '../signing/storage/chain-record.js';
 import { signedChains, type UsableShares } from './held-shares.js';
-import { grouped } from './lists.js';
 import type { RecoveryPlan, RecoveryRefusal } from './outcome.js';
 import { carriedHold, recoveredRecord } from './recovered-holds.js';
 import { underLastResetNumber, type Witness } from './recovered-marks.js';
@@ -81,7 +80,7 @@ function judgeHeight(
 function otherChains(witnesses: WitnessesByChain, margin: number): string[] {
   const isUsed = (each: Witness): boolean => each.knownRecord?.hold !== 'new' || marksOf(each).length > 0;
   const all = [...witnesses].filter(([, known]) => known.some(isUsed));
-  return [...grouped(all, ([, known]) => known.map(({ cosigner }) => cosigner).join()).values()]
+  return [...Map.groupBy(all, ([, known]) => known.map(({ cosigner }) => cosigner).join()).values()]
     .flatMap((ofHomes) => ofHomes.map(([chainId, known], turn) => ({ chainId, homes: known.length, turn })))
     .filter(({ homes, turn }) => homes > margin || turn < LONE_CHAINS_MAX)
     .sort((a, b) => b.homes - a.homes || a.turn - b.turn)

@@ -14,7 +14,7 @@ import type { SignedChain } from './held-shares.js';
 import { currentStore } from './knowledge.js';
 import { digestOf, STEPS_KEPT } from './known-chains.js';
 import { sharedKeys } from './known-records.js';
-import { distinct, grouped, sortedBy } from './lists.js';
+import { distinct, sortedBy } from './lists.js';
 import type { PlannedChain, RecoveryRefusal, RecoveryWarning } from './outcome.js';
 import type {
   HomeKnowledge,
@@ -50,7 +50,7 @@ export function witnessesByChain(homes: readonly HomeKnowledge[]): Map<string, W
       return { ...chain, cosigner: home.cosigner, epoch: currentStore(home)?.epoch.number ?? 0, knownRecord, keys };
     });
   });
-  return grouped(all, ({ chainId }) => chainId);
+  return Map.groupBy(all, ({ chainId }) => chainId);
 }
 
 /**

@@ -5,15 +5,10 @@
  */
 
 import type { Hrs } from '@quorumsign/sign-state';
+import type { DatedHeight } from '../signing/holds/quiet-blocks.js';
 
 /** The clocks of a validator's nodes and cosigners may differ by this much. */
 const CLOCKS_APART_MS = 2000;
-
-export interface DatedHeight {
-  readonly height: bigint;
-  /** Ms since 1970. */
-  readonly timeMs: number;
-}
 
 /** What endpoints show of a chain that makes new blocks. A halted chain is no evidence. */
 export interface ResetEvidence {

@@ -8,17 +8,11 @@
  */
 
 import { isProblem } from '@quorumsign/base';
-import {
-  compareHrs,
-  floorMark,
-  isFloor,
-  type MarkRecord,
-  type ParsedSignBytes,
-  tryParseSignBytes,
-} from '@quorumsign/sign-state';
+import { floorMark, isFloor, type MarkRecord, type ParsedSignBytes, tryParseSignBytes } from '@quorumsign/sign-state';
 import { ClosingContent } from '../gen/cosigner/cosigner.js';
 import type { GateRefusal } from '../signing/holds/claims.js';
 import { askGate } from '../signing/holds/gate.js';
+import { highest } from '../signing/is-above.js';
 import { loggedIn } from '../signing/replication/entry-data.js';
 import { isNear, marksByResetNumber, NEVER_RESET, othersOf, RESET_NUMBER_MAX } from '../signing/resets/chain-resets.js';
 import { bareUnless, readClosedResets } from '../signing/resets/closed-resets.js';
@@ -197,15 +191,6 @@ function inClosings({ changes }: RestoredStore, chainId: string, resetNumber: nu
   });
   const mark = highest(marks);
   return mark && bareUnless(false, mark);
-}
-
-function highest<T extends Pick<MarkRecord, 'height' | 'round' | 'step'>>(
-  all: readonly (T | undefined)[],
-): T | undefined {
-  return all
-    .filter((each) => each !== undefined)
-    .sort(compareHrs)
-    .at(-1);
 }
 
 function refused(refusal: ResetRefusal): ResetVerdict {

@@ -7,6 +7,7 @@
  */
 
 import type { DatedHeight } from '@quorumsign/core';
+import { maxHeight } from '@quorumsign/sign-state';
 import type { Block, Inclusion } from './chain-watch.js';
 import {
   type Absence,
@@ -16,7 +17,6 @@ import {
   type Clocks,
   type CommitReading,
   ceiling,
-  highest,
   isUsable,
   lowerMedian,
   READ_BACK,
@@ -108,7 +108,7 @@ export class Ledger {
     const middle = lowerMedian(speaking, ({ height = 0n }) => height);
     const paces = speaking.flatMap(({ blockMs }) => blockMs ?? []);
     this.blockMs = lowerMedian(paces, (ms) => ms) ?? this.blockMs;
-    const tip = highest(0n, middle?.height, proof?.height);
+    const tip = maxHeight(0n, middle?.height, proof?.height);
     const isBacked = proof !== undefined || 2 * sane.filter(isLive).length > all.length;
     const isStuck = nowMs - this.#progressMs > recentMs(this.blockMs) && tip < (this.#cursor ?? 0n) - READ_BACK;
     if (this.#isAbove(this.#proof, this.#cursor) || (isStuck && isBacked)) {
@@ -135,10 +135,10 @@ export class Ledger {
 
   #advance(tip: bigint, heard: readonly Heard[], nowMs: number): void {
     if (this.#cursor === undefined) {
-      this.#cursor = highest(0n, tip - READ_BACK - 1n);
+      this.#cursor = maxHeight(0n, tip - READ_BACK - 1n);
       this.#progressMs = nowMs;
     }
-    this.#cursor = highest(this.#cursor, tip - CATCH_UP_MAX - 1n);
+    this.#cursor = maxHeight(this.#cursor, tip - CATCH_UP_MAX - 1n);
     for (let height = this.#cursor + 1n; height <= tip; height++) {
       const inclusion = this.#proven.get(height) === 'signed' ? 'signed' : this.#weigh(height, tip, heard, nowMs);
       if (inclusion === 'wait') return;

@@ -93,10 +93,6 @@ export function ceiling(height: bigint, sinceMs: number, blockMs: number = BLOCK
   return height + 1000n + BigInt(Math.ceil(Math.max(0, sinceMs) / Math.min(100, blockMs / 2)));
 }
 
-export function highest(first: bigint, ...others: readonly (bigint | undefined)[]): bigint {
-  return others.reduce<bigint>((max, each) => (each !== undefined && each > max ? each : max), first);
-}
-
 /** Of an even number, the lower one. So one of two liars cannot raise it. */
 export function lowerMedian<T>(values: readonly T[], size: (value: T) => number | bigint): T | undefined {
   return values.toSorted((a, b) => (size(a) < size(b) ? -1 : 1))[(values.length - 1) >> 1];

@@ -6,7 +6,7 @@
  */
 
 import { type Clock, isProblem, type Problem } from '@quorumsign/base';
-import { highest } from '../chain-watch/reading.js';
+import { maxHeight } from '@quorumsign/sign-state';
 import type { DowntimeRule } from './downtime.js';
 import {
   type Fact,
@@ -166,10 +166,10 @@ export class ValidatorReader {
   #heightMin(keys: readonly Uint8Array[], { endpoints }: ChainReading): bigint {
     const live = endpoints.filter(({ state }) => state === 'live');
     const telling = live.length > 0 ? live : endpoints.filter(({ state }) => state !== 'other-chain');
-    const tip = highest(1n, ...telling.map(({ height }) => height));
+    const tip = maxHeight(1n, ...telling.map(({ height }) => height));
     const known = this.#recent(keys)?.height ?? 0n;
     const isRolledBack = this.#lowerAnswers >= ROLLBACK_ANSWERS && tip < known;
-    return highest(1n, tip - LAG_BLOCKS_MAX, isRolledBack ? 0n : known);
+    return maxHeight(1n, tip - LAG_BLOCKS_MAX, isRolledBack ? 0n : known);
   }
 }
 

@@ -1,5 +1,6 @@
 /** Counts the verdicts of a chain watch, and puts what it shows into the status. */
 
+import { maxHeight } from '@quorumsign/sign-state';
 import type {
   Block,
   ChainView,
@@ -8,7 +9,6 @@ import type {
   EndpointView,
   Inclusion,
 } from '../chain-watch/chain-watch.js';
-import { highest } from '../chain-watch/reading.js';
 import { encodeStrip } from '../status/on-chain.js';
 import type { EndpointJson, OnChain } from '../status/status-schema.js';
 
@@ -75,7 +75,7 @@ export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
 export function haltOf({ endpoints, isNeeded }: ChainView): OnChain['halt'] {
   if (endpoints.some(({ state, isStill }) => state === 'live' || (state === 'stale' && !isStill))) return undefined;
   const ofChain = endpoints.filter(({ state }) => state !== 'other-chain');
-  const tip = highest(0n, ...ofChain.map(({ height }) => height));
+  const tip = maxHeight(0n, ...ofChain.map(({ height }) => height));
   const still = ofChain.filter(({ state, height }) => state === 'stale' && height === tip);
   return still.length === 0 ? undefined : { height: String(tip), needsUs: isNeeded ?? null };
 }

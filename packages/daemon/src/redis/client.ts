@@ -6,7 +6,7 @@
 
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { type HostPort, parseHostPort } from '@quorumsign/base';
+import { type HostPort, splitAddress } from '@quorumsign/base';
 import { Cluster, Redis, type RedisOptions, SentinelConnector } from 'ioredis';
 import type { RedisSettings } from './settings.js';
 
@@ -60,7 +60,7 @@ export function createClient(settings: RedisSettings, watch: (sentinel: Redis) =
       // Certificates have names, not addresses.
       dnsLookup: (address, found) => found(null, address),
       // What this returns becomes the options of the node.
-      natMap: (address) => withTls(parsePlace(address)),
+      natMap: (address) => withTls(splitAddress(address)),
     });
   if (sentinel === undefined) return new Redis({ ...options, ...places.map(withTls)[0], retryStrategy: retryAfter });
   return new Redis({
@@ -77,7 +77,7 @@ export function createClient(settings: RedisSettings, watch: (sentinel: Redis) =
     tls,
     enableTLSForSentinelMode: tls !== undefined,
     // What this returns for the master goes to `tls.connect`.
-    natMap: (address) => ({ ...parsePlace(address), ...serverNameOf(parsePlace(address)) }),
+    natMap: (address) => ({ ...splitAddress(address), ...serverNameOf(splitAddress(address)) }),
   });
 }
 
@@ -97,13 +97,6 @@ function isTls([first]: readonly string[]): boolean {
 /** RFC 6066, section 3: no IP address, and no dot at the end. */
 function serverNameOf({ host }: HostPort): { readonly servername?: string } {
   return isIP(host) === 0 ? { servername: host.replace(/\.$/, '') } : {};
-}
-
-/** @param address - `HOST:PORT`, where an IPv6 address has no brackets */
-export function parsePlace(address: string): HostPort {
-  const parsed = parseHostPort(address, 'any');
-  // The library expects no error here. It reports one when it connects.
-  return 'problem' in parsed ? { host: address, port: Number.NaN } : parsed;
 }
 
 /**

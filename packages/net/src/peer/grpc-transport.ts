@@ -8,7 +8,7 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import { Problem } from '@quorumsign/base';
+import { Problem, splitAddress } from '@quorumsign/base';
 import { type AddressBook, createAddressBook } from '../dial/address-book.js';
 import { checkPeerCertificate } from '../pki/peer-certificate.js';
 import { HANDSHAKE_TIMEOUT_MS } from './connection.js';
@@ -17,7 +17,7 @@ import { PeerListener } from './grpc-listen.js';
 import type { PeerTlsIdentity } from './grpc-service.js';
 import { Links } from './links.js';
 import { checkAddress, checkPeers, type MemberOptions } from './options.js';
-import { splitAddress, tcpProbe } from './tcp-probe.js';
+import { tcpProbe } from './tcp-probe.js';
 import type {
   PacketStream,
   PacketStreamEvents,

@@ -9,7 +9,7 @@
  */
 
 import { isIP } from 'node:net';
-import { parseHostPort } from '@quorumsign/base';
+import { splitAddress } from '@quorumsign/base';
 import { type DialDeps, dial } from '../dial/dial.js';
 import { formatAddress } from '../dial/dial-failure.js';
 
@@ -48,11 +48,4 @@ export function tcpProbe(timeoutMs: number, deps: DialDeps): ProbeTcp {
 /** Whether the host of `host:port` is a name, and not an IP address. */
 export function hasName(address: string): boolean {
   return isIP(splitAddress(address).host) === 0;
-}
-
-/** Splits `host:port`. An IPv6 address is in brackets. */
-export function splitAddress(address: string): { readonly host: string; readonly port: number } {
-  const parsed = parseHostPort(address, 'any');
-  // Nothing can dial such a port, or listen on it.
-  return 'problem' in parsed ? { host: address, port: Number.NaN } : parsed;
 }

@@ -5,7 +5,8 @@
  */
 
 import { refused } from '@quorumsign/base';
-import { compareHrs, decodeMarkRecord, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
+import { highestOf } from '@quorumsign/core';
+import { decodeMarkRecord, type MarkRecord } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import type { Session } from '../apply/session.js';
 import { machineProblem } from '../machines/failure.js';
@@ -67,7 +68,7 @@ export function countPaused(chainId: string, seen: readonly Seen[], answers: rea
     name: names.join(', '),
     code: 0,
     text: '',
-    paused: { chainId, mark: highestMark(stored), missing },
+    paused: { chainId, mark: highestOf(stored.map(({ mark }) => mark)), missing },
   };
 }
 
@@ -93,15 +94,4 @@ function storedOn({ name, status, epoch, held }: Seen, answer: Answer, chainId: 
   const { height, round, step } = chain;
   if (!height || !step) return { name, mark: undefined };
   return { name, mark: { chainId, height: BigInt(height), round: round ?? 0, step, signBytes: undefined, timeMs: 0 } };
-}
-
-/** It keeps its sign bytes only if no home may have other ones at that step. */
-function highestMark(stored: readonly Stored[]): MarkRecord | undefined {
-  const [top, ...rest] = stored.flatMap(({ mark }) => mark ?? []).sort((a, b) => compareHrs(b, a));
-  if (top?.signBytes === undefined) return top;
-  const { bytes } = top.signBytes;
-  const isSure = rest.every(
-    (each) => compareHrs(each, top) < 0 || (each.signBytes && equalBytes(each.signBytes.bytes, bytes)),
-  );
-  return isSure ? top : { ...top, signBytes: undefined };
 }

@@ -8,8 +8,9 @@
  * this HRS, only above it.
  */
 
-import { compareHrs, equalBytes, isFloor, type MarkRecord } from '@quorumsign/sign-state';
+import { compareHrs, isFloor, type MarkRecord, maxHeight } from '@quorumsign/sign-state';
 import { areOfOneHistory, BELIEVED_AHEAD_MAX } from '../../signing/fence/fence-rule.js';
+import { highestOf } from '../../signing/holds/agreement.js';
 import type { VerifiedClosing } from './closings.js';
 
 /** A mark further above everything else than this is suspicious. More closings may come. */
@@ -57,10 +58,10 @@ export function markToBegin(
     threshold,
   );
   if (chosen === undefined) return 'waits';
-  const ahead = chosen.map((each) => aheadOf(chainId, each, chosen, carrying)).reduce(max);
+  const ahead = maxHeight(0n, ...chosen.map((each) => aheadOf(chainId, each, chosen, carrying)));
   const patienceMs = ahead > BELIEVED_AHEAD_MAX ? FAR_MS : SUSPICIOUS_MS;
   if (margin > 0 && ahead > SUSPICIOUS_AHEAD && waitedMs < patienceMs) return 'waits';
-  return highestMark([...chosen.flatMap(({ marks }) => marks.get(chainId) ?? []), ...(own ? [own] : [])], wallMs);
+  return highestMark([...chosen.map(({ marks }) => marks.get(chainId)), own], wallMs);
 }
 
 /** The closings with a mark that nobody believes. If no liar is tolerated, every mark counts. */
@@ -98,7 +99,7 @@ function aheadOf(
 ): bigint {
   const heightOf = ({ marks }: VerifiedClosing) => marks.get(chainId)?.height ?? 0n;
   const others = all.filter((each) => each !== closing).map(heightOf);
-  return heightOf(closing) - [own?.height ?? 0n, signedHeight, ...others].reduce(max);
+  return heightOf(closing) - maxHeight(signedHeight, own?.height, ...others);
 }
 
 /**
@@ -115,30 +116,16 @@ export function markOfOther(
   const mark = markToBegin(chainId, closings, { ...carrying, waitedMs: Infinity, signedHeight: 0n });
   if (mark !== 'waits') return mark;
   const all = [carrying.own, ...closings.map(({ marks }) => marks.get(chainId))];
-  return highestMark(
-    all.filter((each) => each !== undefined),
-    carrying.wallMs,
-  );
+  return highestMark(all, carrying.wallMs);
 }
 
 /**
  * @param marks - of one chain
  * @param wallMs - wall clock, which is stored beside the mark
  */
-export function highestMark(marks: readonly MarkRecord[], wallMs: number): MarkRecord | undefined {
-  const highest = marks.reduce<MarkRecord | undefined>(
-    (found, mark) => (found === undefined || compareHrs(mark, found) > 0 ? mark : found),
-    undefined,
-  );
-  if (highest === undefined) return undefined;
-  const { signBytes, height, round, step, chainId } = highest;
-  const agree = marks
-    .filter((mark) => compareHrs(mark, highest) === 0)
-    .every(
-      (mark) =>
-        signBytes !== undefined && mark.signBytes !== undefined && equalBytes(mark.signBytes.bytes, signBytes.bytes),
-    );
-  return { height, round, step, chainId, signBytes: agree ? signBytes : undefined, timeMs: wallMs };
+export function highestMark(marks: readonly (MarkRecord | undefined)[], wallMs: number): MarkRecord | undefined {
+  const mark = highestOf(marks);
+  return mark && { ...mark, timeMs: wallMs };
 }
 
 /**
@@ -172,8 +159,4 @@ function remembersRightly({ remembered }: VerifiedClosing, { member, position }:
 function compareMarks(a: MarkRecord | undefined, b: MarkRecord | undefined): number {
   if (a === undefined || b === undefined) return (a === undefined ? 0 : 1) - (b === undefined ? 0 : 1);
   return compareHrs(a, b);
-}
-
-function max(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
 }

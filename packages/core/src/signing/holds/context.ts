@@ -1,6 +1,7 @@
 /** What the parts of this folder share, and the evidence that a running cosigner has for the gate. */
 
-import { compareHrs, type Hrs } from '@quorumsign/sign-state';
+import { type Hrs, maxHeight } from '@quorumsign/sign-state';
+import { highest } from '../is-above.js';
 import type { Readings } from '../readings/readings.js';
 import { signedMs } from '../readings/shown-votes.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
@@ -34,7 +35,7 @@ export function ownEvidence(context: HoldContext, chainId: string): Evidence {
   const { keeper, readings, signer, resets, margin, verify } = context;
   const { resetNumber = 0, resetMs = 0, others = [] } = resets.all?.get(chainId) ?? {};
   const earlier = [...others].flatMap(([of, mark]) => (of < resetNumber ? mark : []));
-  const height = earlier.reduce((max, mark) => (mark.height > max ? mark.height : max), 0n);
+  const height = maxHeight(0n, ...earlier.map((mark) => mark.height));
   // This machine's clock may be behind. A vote from before the reset is dated by the same clocks as a state.
   const atMs = Math.max(resetMs, ...earlier.map(({ signBytes }) => (signBytes ? signedMs(signBytes) : 0)));
   return {
@@ -50,14 +51,11 @@ export function ownEvidence(context: HoldContext, chainId: string): Evidence {
 
 /** The highest verified signature that this cosigner knows of, whoever made it. */
 export function highestSigned({ readings, keeper, state }: HoldContext, chainId: string): Hrs | undefined {
-  return [
+  return highest<Hrs>([
     readings.shownVotes.highest(chainId),
     keeper.record(chainId).provenVote?.message,
     state.highestResult(chainId)?.message,
-  ]
-    .filter((each) => each !== undefined)
-    .sort(compareHrs)
-    .at(-1);
+  ]);
 }
 
 /** A file has released the chain, and the cluster is not known to have signed it since. */

@@ -3,7 +3,7 @@
  * the configuration (`loads.ts`), the operator (`commands.ts`) and the peers (`following.ts`).
  */
 
-import type { ParsedSignBytes } from '@quorumsign/sign-state';
+import { maxHeight, type ParsedSignBytes } from '@quorumsign/sign-state';
 import type { PauseNote } from '../../gen/cosigner/cosigner.js';
 import { Readings } from '../readings/readings.js';
 import { safetyMargin } from '../safety-margin.js';
@@ -36,11 +36,12 @@ export class Holds {
   constructor(given: HoldsDeps, restored: Pick<RestoredCore, 'chainRecords' | 'wasRecovered'>) {
     const { options, chains, resets, signer, state, changed } = given;
     const height = (chainId: string): bigint =>
-      [
+      maxHeight(
+        0n,
         signer.marks.latest(chainId)?.height,
         state.highestResult(chainId)?.message.height,
         this.readings.heightReadings.of(chainId)?.highest,
-      ].reduce<bigint>((max, each = 0n) => (each > max ? each : max), 0n);
+      );
     const keeper = new RecordKeeper(
       {
         ...given,

@@ -5,6 +5,8 @@
  * right one later.
  */
 
+import { maxHeight } from '@quorumsign/sign-state';
+
 /** A starting node of CometBFT asks for the key up to this often, without a commit between. */
 export const REQUESTS_AT_START = 4;
 /**
@@ -34,12 +36,8 @@ export function nextHeight({ height, isConnected, keyRequests }: NodeTrail, { si
   if (height !== undefined && isConnected && keyRequests <= 1) return height + 1n;
   // The node has started, has come from another cosigner, or has let a height pass without a vote.
   const last = height ?? signed;
-  if (tip !== undefined) return highest(last, signed, tip) + 1n;
+  if (tip !== undefined) return maxHeight(last, signed, tip) + 1n;
   // Without an endpoint, only its own requests show that the chain goes on without the validator.
   const commits = Math.min(keyRequests - (isConnected ? 1 : REQUESTS_AT_START), COUNTED_MAX);
-  return highest(last, signed, last + BigInt(commits)) + 1n;
-}
-
-function highest(...heights: bigint[]): bigint {
-  return heights.reduce((a, b) => (a > b ? a : b));
+  return maxHeight(last, signed, last + BigInt(commits)) + 1n;
 }

@@ -3,6 +3,7 @@
  * A reading is always a little old, and the chain may have gone on since.
  */
 
+import { maxHeight } from '@quorumsign/sign-state';
 import type { Coverage } from './look-back.js';
 
 /** The live endpoints of one chain. */
@@ -53,7 +54,7 @@ export function liveHeights({ readings, blockMs }: LiveReadings, laterMs = 0): L
   const heights = recent.map(({ height }) => height);
   // The nodes were at the height after the block, and may have left it in the next moment.
   const reaches = recent.map(({ height, ageMs }) => height + 2n + BigInt(Math.floor((ageMs + laterMs) / usualMs)));
-  return { highest: heights.reduce(higher), reach: reaches.reduce(higher) };
+  return { highest: maxHeight(0n, ...heights), reach: maxHeight(0n, ...reaches) };
 }
 
 export class HeightReadings {
@@ -91,8 +92,4 @@ export class HeightReadings {
     const heard = this.#heard.get(chainId);
     return heard && liveHeights(heard.liveReadings, this.#nowMs() - heard.atMs);
   }
-}
-
-function higher(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
 }

@@ -69,17 +69,21 @@ export interface ChainRecord {
 /** By chain. */
 export type ChainRecords = ReadonlyMap<string, ChainRecord>;
 
-const AFTER_A_RESET = {
-  provenVote: undefined,
-  isEveryKey: false,
-  resumed: undefined,
-  fileFloor: undefined,
+const AFTER_A_MARK = {
   covers: undefined,
-  correctedFloors: [],
   unsharedAbove: undefined,
   claimedMs: undefined,
   suspectedVote: undefined,
   isUntried: false,
+} as const;
+
+const AFTER_A_RESET = {
+  ...AFTER_A_MARK,
+  provenVote: undefined,
+  isEveryKey: false,
+  resumed: undefined,
+  fileFloor: undefined,
+  correctedFloors: [],
 } as const;
 
 /** Absence is never permission. */
@@ -104,14 +108,7 @@ export function recordUnder(record: ChainRecord, resetNumber: number): ChainReco
 export function afterMark(record: ChainRecord): ChainRecord {
   if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.suspectedVote && !record.isUntried)
     return record;
-  return {
-    ...record,
-    covers: undefined,
-    unsharedAbove: undefined,
-    claimedMs: undefined,
-    suspectedVote: undefined,
-    isUntried: false,
-  };
+  return { ...record, ...AFTER_A_MARK };
 }
 
 export function sentPrecommit({ message, signature }: Precommit): SignedPrecommit {

@@ -1,6 +1,7 @@
 /** Reads the canonical commits below the newest one, in rising order and within bounds. */
 
-import { CATCH_UP_MAX, highest, LAG_MAX, READ_BACK } from '../reading.js';
+import { maxHeight } from '@quorumsign/sign-state';
+import { CATCH_UP_MAX, LAG_MAX, READ_BACK } from '../reading.js';
 import type { Commit, EndpointReader } from '../rpc/endpoint-reader.js';
 import { isPassing, rpcFailed, type Trouble, troubleOf } from '../trouble.js';
 
@@ -39,8 +40,8 @@ export class Backlog {
    */
   async read(tip: bigint, earliest: bigint, { isWanted, hasTime }: Turn): Promise<boolean> {
     if (tip === this.#waitsAt) return false;
-    const wanted = highest(1n, this.readTo === undefined ? tip - READ_BACK : this.readTo + 1n, tip - CATCH_UP_MAX);
-    const first = earliest <= tip ? highest(wanted, earliest) : wanted;
+    const wanted = maxHeight(1n, this.readTo === undefined ? tip - READ_BACK : this.readTo + 1n, tip - CATCH_UP_MAX);
+    const first = earliest <= tip ? maxHeight(wanted, earliest) : wanted;
     if (first > wanted) this.#events.lacks(pruned(first - 1n));
     // A floor is checked against the newest signature, and a rate limit may end the first look early.
     if (this.readTo === undefined && first < tip) await this.#readOne(tip - 1n, isWanted);
