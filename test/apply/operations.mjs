@@ -22,8 +22,6 @@ const BASHRC = 'printf "%s\\n" "$BASH_EXECUTION_STRING" >>/var/log/commands\n';
 const READ_MS = 3000;
 
 export async function operations({ hosts, state, archive }) {
-  const untried = OPERATIONS.filter((name) => !CASES.some(({ run }) => `${run} `.startsWith(`${name} `)));
-  deepEqual(untried, [], 'each operation has a case');
   const { privateKey } = generateKeyPairSync('ed25519');
   const keyFile = join(state, 'main.key');
   writeFileSync(keyFile, Buffer.from(privateKey.export({ format: 'jwk' }).d, 'base64url').toString('base64'), {

@@ -1,5 +1,6 @@
-// Measures the figures of docs/performance.md, and writes them there: `node test/suites/with-node.mjs pinned node test/report/report.mjs`. Give it the
-// machine for an hour, as root. A part that fails does not keep the next from running.
+// Measures the figures of docs/performance.md, and writes them there:
+// `node test/suites/with-node.mjs pinned node test/report/report.mjs`.
+// Give it the machine for an hour, as root. A part that fails does not keep the next from running.
 
 import { join } from 'node:path';
 import { checkProgram, suite, test } from '../support/suite.mjs';

@@ -86,7 +86,7 @@ describe('the cores', () => {
 it.each(rows.map(([, name, budget]) => [name, budget]))('%s has at most %s lines', (name, budget) => {
   const written = sources(`packages/${name}/src`).filter((file) => !file.includes('/gen/'));
   const lines = written.reduce((sum, file) => sum + readFileSync(file, 'utf8').split('\n').length - 1, 0);
-  expect(lines).toBeLessThanOrEqual(Number(budget.replace(',', '')));
+  expect(lines, 'the budget is in docs/design.md').toBeLessThanOrEqual(Number(budget.replace(',', '')));
 });
 
 describe('the dependencies between packages', () => {

@@ -1,4 +1,4 @@
-// The rows of sickness and power cuts that the manual's report has: `node test/suites/with-node.mjs pinned node test/report/report.mjs --only sickness`.
+// The rows of sickness and power cuts that the manual's report has. `test/report/report.mjs` runs them.
 
 import { markdown } from '../../bench/table.mjs';
 import { writeFigures } from '../../report/page.mjs';
