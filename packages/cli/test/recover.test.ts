@@ -103,6 +103,16 @@ describe('recover', () => {
     await waiting;
   });
 
+  it('waits for a machine whose disk is destroyed, if its backup is needed', async () => {
+    await cluster.stop();
+    await loseStore('gamma');
+    const alpha = testContext(cluster.folder);
+    const flags = ['--destroyed', 'beta', '--destroyed', 'gamma', '--wait', '60s', ...FLOORS];
+    const waiting = run(['recover', '--yes', ...flags, '--home', cluster.home('alpha')], alpha);
+    await vi.waitFor(() => expect(alpha.err).toContain('too few machines'), PATIENCE);
+    expect([(await scripted('gamma', '--wait', '20s')).code, await waiting], alpha.err).toEqual([0, 0]);
+  });
+
   it('works when a second machine fails while the first is replaced', async () => {
     const change = ['--remove', 'gamma', '--add', 'delta=127.0.0.1:1', '--out', join(cluster.folder, 'change.json')];
     await cluster.apply(await cluster.propose('members', 'change', ...change), ['alpha']);

@@ -150,7 +150,7 @@ function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string 
     case 'older-shares':
       return `The cluster was in epoch ${epochLabel(warning.latest)} already, but too few machines have its shares. Keys that were added since are not recovered.`;
     case 'later-epochs-unknown':
-      return `Too few original stores are here to know that the members have not changed since epoch ${epochLabel(from)}. If you have changed none since these shares were made, go on. Otherwise the later machines can still sign: see "The backups are older than the cluster" in docs/separate-administrators.md#a-recovery.`;
+      return `Too few original stores are here to know that the members have not changed since epoch ${epochLabel(from)}. If you have changed none since these shares were made, go on. Otherwise the later machines can still sign: see docs/recovery.md#the-backups-are-old`;
   }
 }
 

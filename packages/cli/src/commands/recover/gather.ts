@@ -23,8 +23,8 @@ interface Incomplete {
 
 /** @throws Problem `REFUSED` if the others do not come */
 export async function gather(recovering: Recovering): Promise<Gathered> {
-  const { lost, destroyed, restored } = recovering.flags;
-  const notAwaited = [...lost, ...destroyed.filter((name) => !restored.includes(name))];
+  const { destroyed, restored } = recovering.flags;
+  const notAwaited = destroyed.filter((name) => !restored.includes(name));
   const settledMs = systemClock.nowMs() + SETTLE_MS;
   const prompt = promptOf(recovering);
   for (let prompts = 0; prompts < PROMPTS_MAX; prompts++) {
@@ -61,15 +61,18 @@ function look(
   const members = homes.flatMap(
     ({ shareSets }) => shareSets.findLast(({ chains }) => chains.length > 0)?.members ?? [],
   );
-  const isMissing = (name: string) => !notAwaited.includes(name) && homes.every(({ cosigner }) => cosigner !== name);
-  const missing = [...new Set([...members.map(({ name }) => name), ...flags.restored])].filter(isMissing);
-  if (missing.length === 0) return { kind: 'leads', homes };
+  const absent = [...new Set([...members.map(({ name }) => name), ...flags.restored])].filter(
+    (name) => !flags.lost.includes(name) && homes.every(({ cosigner }) => cosigner !== name),
+  );
+  if (absent.length === 0) return { kind: 'leads', homes };
   const outcome = planRecovery({ homes, answers: answersOf(flags) }, plannerDeps(context));
+  // A machine whose disk is destroyed may still come with its backup.
   if (outcome.kind === 'refused' && outcome.refusal.kind === 'too-few-shares')
     return {
-      waitsFor: `${missingText(missing, recovering)}: so far ${[refusalText(outcome.refusal), ...halfRemovedTexts(homes)].join('. ')}`,
+      waitsFor: `${missingText(absent, recovering)}: so far ${[refusalText(outcome.refusal), ...halfRemovedTexts(homes)].join('. ')}`,
     };
-  return { kind: 'incomplete', missing };
+  const missing = absent.filter((name) => !notAwaited.includes(name));
+  return missing.length === 0 ? { kind: 'leads', homes } : { kind: 'incomplete', missing };
 }
 
 function missingText(names: readonly string[], { meeting }: Recovering): string {

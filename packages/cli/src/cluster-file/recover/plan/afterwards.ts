@@ -5,6 +5,7 @@ import { emptyMachines, namedIn } from './machines.js';
 import type { Forecast, Survey } from './types.js';
 
 const APPLY = 'quorumsign cluster apply';
+const RENEW = 'renew it: docs/separate-administrators.md#members';
 
 export function leftToOperator(
   situation: Pick<Survey, 'wanted' | 'observed' | 'flags' | 'caProblem'>,
@@ -22,14 +23,14 @@ export function leftToOperator(
     if (machine === undefined)
       return `${name} is missing. Empty its machine, or replace it in the file. Then run ${APPLY}`;
     if (empty.includes(machine) && serviceOf(entry) === 'operator')
-      return `${name} has no home. When the others sign, renew it: docs/separate-administrators.md#members`;
+      return `${name} has no home. When the others sign, ${RENEW}`;
     if (empty.includes(machine) && namedIn(flags).includes(name) && !flags.destroyed.includes(name))
       return `The old disk of ${name} may come back, so it gets no new home yet. When the others sign, run ${APPLY}`;
     if (empty.includes(machine))
       return caProblem === undefined ? [] : `${name} gets a new home from ${APPLY}, which needs the CA`;
     return machine.admitted
       ? []
-      : `${name} is not recovered, so do not start it. When the others sign, move its home's content away, and run ${APPLY}`;
+      : `${name} is not recovered, so do not start it. When the others sign, move its home's content away, and ${serviceOf(entry) === 'operator' ? RENEW : `run ${APPLY}`}`;
   });
   const ofChains = leftOut.map((chainId) => `${chainId} is not signed. See docs/recovery.md#a-chain-is-left-out`);
   return [...ofMachines, ...ofChains];
