@@ -112,6 +112,8 @@ it('apply seals the clear keys of 0.3.0 and 0.4.0, also when killed at each writ
     await sealStep();
     expect(await keysOnDisk()).toEqual(all);
     for (const path of offlineFiles()) expect(readFileSync(path, 'utf8')).not.toMatch(/AGE-SECRET-KEY|PRIVATE KEY/);
+    // A copy that the killed run has left may have another passphrase.
+    expect(offlineFiles().filter((path) => path.endsWith('.tmp') && statSync(path).size > 0)).toEqual([]);
   }
   expect(kills).toBeGreaterThan(20);
   await asReleased();

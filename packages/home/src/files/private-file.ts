@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { asUtf8, errnoOf, isMissing, isProblem, Problem, readInput } from '@quorumsign/base';
 import { type FileKind, isFileOpenToOthers } from '@quorumsign/net/pki';
 import { malformed } from './problems.js';
@@ -39,12 +39,19 @@ export async function replacePrivateFile(file: string, content: Uint8Array | str
   await writeAndPlace(file, content, rename);
 }
 
-/** The same, but the old content stays unless `isGood` accepts what is read back. */
+/**
+ * The same, but the old content stays unless `isGood` accepts what is read back. What a killed run has left
+ * is removed, because it may be a copy of the key under another passphrase.
+ */
 export async function replaceCheckedFile(
   file: string,
   content: string,
   isGood: (written: Buffer) => Promise<boolean>,
 ): Promise<void> {
+  const folder = dirname(file);
+  await makePrivateFolder(folder);
+  const isLeft = (name: string): boolean => name.startsWith(`${basename(file)}.`) && name.endsWith(UNFINISHED);
+  await removePrivate((await readFolder(folder)).filter(isLeft).map((name) => join(folder, name)));
   await writeAndPlace(file, content, async (temporary) => {
     if (!(await isGood(await readInput(temporary, KEY_FILE_BYTES_MAX))))
       throw new Problem('KEY_FILE_UNUSABLE', 'it cannot be used (what was written does not read back)', {
