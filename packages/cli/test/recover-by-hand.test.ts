@@ -205,6 +205,15 @@ describe('recover', () => {
     expect(context.err).toContain('otherwise --restored alpha');
   });
 
+  it('is not needed to learn that a store is refused: config check and doctor say so', async () => {
+    await replaceStore(store(), ALPHA, async () => [admissionRecord(Admission.REFUSED, { refusal: 'it is old' })]);
+    for (const command of [['config', 'check'], ['doctor']]) {
+      context.out = '';
+      expect(await quorumsign(...command, '--home', home())).not.toBe(0);
+      expect(context.out).toMatch(/FENCED: it is old.*--renew\s+alpha/s);
+    }
+  });
+
   it('continues after a crash in the middle', async () => {
     await rm(store(), { recursive: true });
     await writeFile(`${store()}.new`, 'remains');

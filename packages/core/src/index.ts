@@ -72,6 +72,7 @@ export { CosignerCore } from './signing/core.js';
 export { Driver } from './signing/driver.js';
 export { type Epoch, FIRST_EPOCH } from './signing/epoch.js';
 export { storeName } from './signing/fence/own-position.js';
+export { fencedMessage } from './signing/fence/own-store.js';
 export { highestOf } from './signing/holds/agreement.js';
 export type { ChainEvidence, Claim, Evidence } from './signing/holds/claims.js';
 export { firstChainRecords, firstStoreRecords } from './signing/holds/first-records.js';

@@ -1,6 +1,6 @@
 /** Reads the sign state of a home. It takes no lock, so the cosigner may be running. */
 
-import { foldRecords } from '@quorumsign/core';
+import { Admission, fencedMessage, foldRecords } from '@quorumsign/core';
 import type { Step } from '@quorumsign/sign-state';
 import { assertHome } from '../config/assert-home.js';
 import { publicStoreName } from '../hashes.js';
@@ -46,10 +46,11 @@ export async function readState(home: string): Promise<StoredState> {
  * the store may be in use.
  *
  * @throws Problem `STORE_MISSING`, `STORE_VERSION`, `STORE_DAMAGED`, `STORE_FOREIGN`,
- *   `STORE_IO`; Error if records contradict each other
+ *   `STORE_IO`; Error if records contradict each other, or the other cosigners have refused the store
  */
 export async function checkStore(directory: string, owner: StoreIdentity): Promise<void> {
   const { identity, records } = await readStore(directory);
   checkOwner(identity, owner);
-  foldRecords(records);
+  const { admission, refusal } = foldRecords(records);
+  if (admission === Admission.REFUSED) throw new Error(fencedMessage(owner.cosigner, refusal));
 }

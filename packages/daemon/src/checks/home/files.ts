@@ -124,7 +124,7 @@ export const FILE_CHECKS: readonly HomeCheck[] = [
     run: ({ home }) => attempt(readNodeIdentity(homePaths(home).nodeIdentity)),
   },
   {
-    /** The store is missing, damaged or another cosigner's. */
+    /** The store is missing, damaged, fenced or another cosigner's. */
     code: 'store',
     severity: 'critical',
     also: ['config check'],
