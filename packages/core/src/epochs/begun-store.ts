@@ -32,11 +32,12 @@ export function atEpoch(
       throw impossible(`the mark of ${mark.chainId} would fall in the next epoch`);
   const heights = new Map<string, HeightBudget>([...old.heights].filter(([chainId]) => keepsResetNumber(chainId)));
   for (const { chainId } of chains) {
-    if (heights.has(chainId) || isNextKeyId(chainId)) continue;
-    // A new member learns from the marks how high a chain is. A mark may be weeks old, so the time of
-    // its message counts. A floor does not say where the chain is.
+    const known = heights.get(chainId);
+    if ((known !== undefined && known.timeMs > 0) || isNextKeyId(chainId)) continue;
+    // A member that is new, or took the key for unused, learns from the marks how high a chain is. A mark
+    // may be weeks old, so the time of its message counts. A floor does not say where the chain is.
     const mark = marks.get(chainId);
-    if (mark === undefined && old.epoch.number === 0) heights.set(chainId, neverSignedBudget(wallMs));
+    if (mark === undefined && old.epoch.number === 0) heights.set(chainId, known ?? neverSignedBudget(wallMs));
     else if (mark?.signBytes !== undefined)
       heights.set(chainId, beginBudget(mark.height, timeOf(mark.signBytes, wallMs)));
   }
