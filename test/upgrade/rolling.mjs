@@ -21,9 +21,9 @@ const commits = [...new Set([...(quick ? [] : RELEASES), TOO_OLD, OLDEST_PEER])]
 // A build blocks this process, so all are made before any node votes.
 const builds = new Map(list ? [] : commits.map((commit) => [commit, buildRelease(commit)]));
 
-// These mostly wait, so they run side by side.
+// One at a time, because the starts and commands of one cluster would make the votes of another late.
 const stopped = `all cosigners stop for ${BLOCKS_AWAY} blocks and start as this release: no vote is refused`;
-await Promise.all(commits.map((commit) => from(commit, `${commit}: ${stopped}`, outage)));
+for (const commit of commits) await from(commit, `${commit}: ${stopped}`, outage);
 
 const rolled = `${OLDEST_PEER}: a rolling upgrade, and back again`;
 // Between them, the two orders mix every pair in both ways.
