@@ -150,3 +150,11 @@ it('a key that others can read is sealed too', async () => {
   await apply();
   expect(await keysOnDisk()).toEqual(new Set(clear.map(([, text]) => text)));
 });
+
+it("an operator's own file beside a key stays, also if its name ends in .tmp", async () => {
+  await asReleased();
+  const own = join(lab.desk, 'offline/ca/ca-key.pem.old.tmp');
+  writeFileSync(own, 'the only copy of an older key');
+  await sealStep();
+  expect(readFileSync(own, 'utf8')).toBe('the only copy of an older key');
+});

@@ -13,6 +13,8 @@ import { malformed } from './problems.js';
 
 /** How the name of a file or folder ends before it is complete. */
 export const UNFINISHED = '.tmp';
+/** Only the names that `writeAndPlace` makes, so that no file of the operator is taken for one. */
+const TEMPORARY = /^(.+)\.[0-9a-f]{12}\.tmp$/;
 /** Largest key file that is read, bytes. */
 export const KEY_FILE_BYTES_MAX = 1024 * 1024;
 /**
@@ -49,9 +51,9 @@ export async function replaceCheckedFile(
   isGood: (written: Buffer) => Promise<boolean>,
 ): Promise<void> {
   const folder = dirname(file);
-  await makePrivateFolder(folder);
-  const isLeft = (name: string): boolean => name.startsWith(`${basename(file)}.`) && name.endsWith(UNFINISHED);
-  await removePrivate((await readFolder(folder)).filter(isLeft).map((name) => join(folder, name)));
+  const isLeft = (name: string): boolean => TEMPORARY.exec(name)?.[1] === basename(file);
+  const names = (await isThere(folder)) ? await readFolder(folder) : [];
+  await removePrivate(names.filter(isLeft).map((name) => join(folder, name)));
   await writeAndPlace(file, content, async (temporary) => {
     if (!(await isGood(await readInput(temporary, KEY_FILE_BYTES_MAX))))
       throw new Problem('KEY_FILE_UNUSABLE', 'it cannot be used (what was written does not read back)', {
