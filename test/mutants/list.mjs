@@ -3,6 +3,7 @@
 
 import { CLUSTER_FILE_MUTANTS } from './cluster-file.mjs';
 import { HOLD_MUTANTS } from './holds.mjs';
+import { SLIP_MUTANTS } from './slips.mjs';
 
 const RELEASE = 'packages/core/src/signing/signer/share-release.ts';
 const REPORTS = 'packages/core/src/signing/coordinator/mark-reports.ts';
@@ -15,6 +16,7 @@ const RULE = 'packages/sign-state/src/rule.ts';
 export const MUTANTS = [
   ...CLUSTER_FILE_MUTANTS,
   ...HOLD_MUTANTS,
+  ...SLIP_MUTANTS,
   {
     rule: 'the rule: other bytes at one HRS are denied',
     file: RULE,

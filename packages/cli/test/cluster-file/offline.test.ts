@@ -5,6 +5,7 @@ import {
   copyFileSync,
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -204,6 +205,16 @@ it('a backup with the last copy of a key stays', async () => {
   expect(lab.told).toMatch(/Kept .*alpha-epoch-2.*a key of side-1/);
   expect(epochs()).toEqual(ofEpoch(2, 3));
   expect(namesIn('backups').filter((name) => before.includes(name)).length).toBeLessThan(before.length);
+});
+
+it('a backup with the last copy of a sealed seed stays', async () => {
+  const seeds = ALL.flatMap((name) => globSync(join(lab.cluster.shares(name), 'sealed-seed-*')));
+  const contents = seeds.map((path) => readFileSync(path));
+  for (const path of seeds) rmSync(path);
+  await lab.forward('keys refresh');
+  expect(lab.told).toMatch(/Kept .*alpha-epoch-3.*the sealed seed of main-1/);
+  expect(epochs()).toEqual(ofEpoch(2, 3, 4));
+  for (const [index, path] of seeds.entries()) writeFileSync(path, contents[index], { mode: 0o600 });
 });
 
 it('apply is not finished while keys may lie in a directory named ~', async () => {

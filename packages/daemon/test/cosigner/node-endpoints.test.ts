@@ -124,6 +124,13 @@ describe('the endpoints of nodes', () => {
     expect(statusOf(made, 'c')).toEqual([{ address, connected: false, failures: { 'not-admitted': 0 } }]);
   });
 
+  it('take other TLS settings at the same address', async () => {
+    const made = endpoints();
+    await made.set([chain('c', [listen])]);
+    const tls = { mode: 'one-way', certificateFile: '/missing/cert.pem', keyFile: '/missing/key.pem' } as const;
+    await expect(made.set([chain('c', [{ ...listen, tls }])])).rejects.toThrow('/missing/');
+  });
+
   it('report a node that dials and is not let in', async () => {
     const made = endpoints();
     await made.set([chain('c', [listen])]);

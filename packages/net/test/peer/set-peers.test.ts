@@ -116,7 +116,8 @@ describe('gRPC transport', () => {
     await alpha.events.until('connected', 'beta');
     await beta.transport.stop();
     await alpha.logged('ECONNREFUSED');
-    const moved = await lab.start('beta', { listen: '127.0.0.1:0' });
+    // Nothing listens at its old address, so beta cannot dial alpha.
+    const moved = await lab.start('beta', { listen: '127.0.0.1:0', peers: [{ name: 'alpha', address: beta.address }] });
     alpha.transport.setPeers([{ name: 'beta', address: moved.address }]);
     await alpha.events.until('connected', 'beta', 2);
   });
