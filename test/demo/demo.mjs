@@ -1,6 +1,5 @@
 // Installs, builds, and runs `quorumsign demo` with the flags that it gets, such as `--plain`.
-// `--no-build`: uses the build that is there. `--node cometbft`: uses real CometBFT nodes, installed
-// with `go install`, instead of the demo's own node.
+// `--no-build`: uses the build that is there.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -11,16 +10,9 @@ import { excuseWhenPrinted } from '../support/excuse.mjs';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const flags = process.argv.slice(2);
 
-const at = flags.indexOf('--node');
-const node = at < 0 ? undefined : flags[at + 1];
-if (at >= 0 && node !== 'cometbft') {
-  console.error(`expected --node cometbft, found --node ${node ?? ''}`);
-  process.exit(2);
-}
 try {
   install();
-  if (node === undefined) await becomeTheCommand();
-  else process.exitCode = (await playOnChain()) ? 0 : 1;
+  await becomeTheCommand();
 } catch (error) {
   // An expected problem is shown as a message only. A bug in this program (a TypeError and the
   // like) also needs its stack.
@@ -34,12 +26,6 @@ async function becomeTheCommand() {
   excuseWhenPrinted(process.stdout);
   process.argv.splice(2, flags.length, 'demo', ...flags.filter((flag) => flag !== '--no-build'));
   await import('../../packages/cli/dist/linked/bin.cjs');
-}
-
-async function playOnChain() {
-  const { createView } = await import('../../packages/cli/dist/demo/play.js');
-  const { playWithCometBft } = await import('./cometbft.mjs');
-  return await playWithCometBft(createView(process.stdout, process.stdout.isTTY && !flags.includes('--plain')));
 }
 
 function install() {
