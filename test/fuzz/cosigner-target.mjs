@@ -9,6 +9,7 @@ import { TestNode } from '@quorumsign/privval/test-node';
 import { Cluster, sleep } from '../support/cluster.mjs';
 import { ContestingChecker } from '../support/contest.mjs';
 import { blockOf } from '../support/validator.mjs';
+import { AllowedHarm } from './allowed-harm.mjs';
 import { CHAIN, LIAR, lieTo } from './liar-link.mjs';
 import { VERSIONS } from './peer-target.mjs';
 import { Sizes } from './sizes.mjs';
@@ -25,12 +26,11 @@ const blamesEpochLie = (line) =>
   line.includes(`"peer":"${LIAR}"`) && line.includes('"msg":"bad message in the change of epoch"');
 
 /** Each half has a cluster of its own, because a log keeps only a few kinds of errors of one peer apart. */
-export async function runCosigner(target, durationMs) {
-  for (const aboutEpochs of [false, true]) await runHalf(target, Math.max(HALF_MS_MIN, durationMs / 2), aboutEpochs);
+export async function runCosigner(target, minutes) {
+  for (const aboutEpochs of [false, true]) await runHalf(target, minutes / 2, aboutEpochs);
 }
 
-/** @param durationMs - counts from when its own cluster is ready */
-async function runHalf(target, durationMs, aboutEpochs) {
+async function runHalf(target, minutes, aboutEpochs) {
   const node = new TestNode(
     // Lost votes are given up soon, because the liar may cost some.
     { listen: 'tcp://127.0.0.1:0', chainId: CHAIN, retries: 1, connectionWaitMs: 1000, readTimeoutMs: 3000 },
@@ -39,7 +39,8 @@ async function runHalf(target, durationMs, aboutEpochs) {
   await node.start();
   const cluster = await Cluster.create({ chainId: CHAIN, nodesOf: { beta: [node.address], gamma: [node.address] } });
   const checker = new ContestingChecker();
-  const votes = { height: 0n, signed: 0, running: true };
+  const harm = new AllowedHarm();
+  const votes = { height: 0n, signed: 0, running: true, repair: () => harm.undo(cluster, HONEST, votes) };
   try {
     // A first store takes part only when it has heard all members.
     await cluster.startAll();
@@ -48,8 +49,8 @@ async function runHalf(target, durationMs, aboutEpochs) {
     const voting = vote(node, checker, votes);
     const bootId = randomBytes(16);
     const alive = () => HONEST.every((name) => cluster.processes.has(name));
-    const endMs = performance.now() + durationMs;
-    const lies = { bootId, aboutEpochs, goesOn: () => performance.now() < endMs && alive() };
+    const hasBudget = target.begin({ share: 0.5, msMin: HALF_MS_MIN });
+    const lies = { bootId, aboutEpochs, harm, goesOn: () => hasBudget() && alive() };
     const sizes = new Sizes(new Map(cluster.processes));
     const watching = sizes.watch(lies.goesOn);
     const answeredIn = (await Promise.all(HONEST.map((name) => lieTo(target, cluster, name, lies)))).flat();
@@ -60,7 +61,7 @@ async function runHalf(target, durationMs, aboutEpochs) {
     votes.running = false;
     await Promise.all([voting, watching]);
     await sizes.quiet();
-    for (const { name, line, wrong } of sizes.report(durationMs / 60_000)) {
+    for (const { name, line, wrong } of sizes.report(minutes)) {
       console.log(`cosigner: ${name} beside the liar: ${line}`);
       for (const each of wrong) target.blame(target.cases, `${name}: ${each}`);
     }
@@ -97,6 +98,7 @@ async function runHalf(target, durationMs, aboutEpochs) {
   console.log(
     `cosigner: the two honest ones signed ${votes.signed} of ${votes.height} votes meanwhile, ${checker.summary()}`,
   );
+  for (const each of harm.undone) console.log(`cosigner: the liar has caused ${each}, as the design allows`);
 }
 
 async function recovers(node, checker, votes) {
@@ -120,7 +122,10 @@ async function ask(node, checker, votes) {
   const answer = await node
     .signVote({ type: 'prevote', height, round: 0, blockId: block, timestamp: { seconds: 1_700_000_000n, nanos: 1 } })
     .catch(() => ({ kind: 'none' }));
-  if (answer.kind !== 'signed') return answer.kind;
+  if (answer.kind !== 'signed') {
+    await votes.repair();
+    return answer.kind;
+  }
   votes.signed++;
   checker.add({
     height,

@@ -1,10 +1,10 @@
-// Fuzzes every port of a real 2-of-3 cluster under one seed. `--minutes M` (default 1), `--seed N`,
-// `--only TARGET` (repeatable). Meanwhile an honest node asks for a vote every 200 ms. Exit code 0
-// only if nothing crashed, hung or grew, and no forbidden signature left.
+// Fuzzes every port of a real 2-of-3 cluster under one seed. `--only TARGET` is repeatable. Each target runs for
+// `--minutes M` (default 1), or has `--cases N` however fast the machine is. Meanwhile an honest node asks for a vote
+// every 200 ms. Exit code 0 only if nothing crashed, hung or grew, and no forbidden signature left.
 
 import { sleep } from '../support/cluster.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
-import { checkNone, onEnd, refuse, suite } from '../support/suite.mjs';
+import { check, checkNone, number, onEnd, refuse, suite, whole } from '../support/suite.mjs';
 import { testNode } from '../support/validator.mjs';
 import { runBackup } from './backup-target.mjs';
 import { CANARY, createFuzzedCluster, publicKeyOf } from './cluster.mjs';
@@ -21,12 +21,14 @@ import { Sizes } from './sizes.mjs';
 import { Target } from './target.mjs';
 import { ANSWER_MS_MAX, Canary, ownFaults } from './watch.mjs';
 
+/** Only ends a target that gets no further. */
+const CASES_MINUTES_MAX = 5;
 /** For each target: `plan` runs before the cluster is made, and `run` attacks the cluster. */
 const TARGETS = {
   ...Object.fromEntries(RAW_TARGETS.map((name) => [name, { plan: planRaw, run: runRaw, signs: true }])),
   ...Object.fromEntries(GRPC_TARGETS.map((name) => [name, { plan: planGrpc, run: runGrpc, signs: true }])),
   peer: { plan: planPeer, run: (target, plan, _chainId, goesOn) => runPeer(target, plan, cluster, goesOn) },
-  cosigner: { run: (target) => runCosigner(target, minutes * 60_000) },
+  cosigner: { run: (target) => runCosigner(target, minutes) },
   relay: { run: (target, _plan, chainId) => runRelay(target, chainId, minutes) },
   rpc: { run: (target, _plan, _chainId, goesOn) => runRpc(target, goesOn), reads: true },
   backup: { run: (target, _plan, _chainId, goesOn) => runBackup(target, cluster, goesOn), reads: true },
@@ -34,10 +36,17 @@ const TARGETS = {
 };
 const { flags, chosen: names } = suite({
   parts: Object.keys(TARGETS),
-  flags: { minutes: 1, seed: Date.now() % 1_000_000, keep: false },
+  flags: {
+    minutes: number('a number above 0', (value) => value > 0),
+    cases: whole(1),
+    seed: whole(0, Date.now() % 1_000_000),
+    keep: false,
+  },
 });
-const { minutes, seed } = flags;
-if (!(minutes > 0) || !Number.isInteger(seed)) refuse('expected --minutes above 0, and a whole number after --seed');
+if (flags.cases !== undefined && flags.minutes !== undefined) refuse('expected --minutes or --cases, found both');
+/** Growth is judged over these minutes, so a number of cases has none. */
+const { seed, minutes = flags.cases === undefined ? 1 : 0 } = flags;
+const budget = { cases: flags.cases ?? Infinity, minutes: minutes || CASES_MINUTES_MAX };
 
 checkNone('the oracle finds every planted fault, and no other', unfoundFaults());
 const canaryNode = testNode(CANARY);
@@ -52,7 +61,7 @@ for (const plan of Object.values(plans)) onEnd(() => plan?.close());
 const cluster = await createFuzzedCluster(canaryNode.address, nodes);
 onEnd((hasFailed) => cluster.stop({ keep: flags.keep || hasFailed }));
 const canary = stopAtEnd(new Canary(stopAtEnd(canaryNode)));
-console.log(`seed ${seed}, ${minutes} minutes: ${names.join(', ')}`);
+console.log(`seed ${seed}, ${minutes > 0 ? `${minutes} minutes` : `${budget.cases} cases`}: ${names.join(', ')}`);
 await cluster.startAll();
 await run();
 
@@ -71,18 +80,19 @@ async function run() {
   canary.start();
   await sleep(1000);
   const sizes = new Sizes(new Map(cluster.processes));
-  const endMs = performance.now() + minutes * 60_000;
-  // The liar's cluster and the relay start and end later. Nodes that left before them would raise the alarm for silence.
-  const late = new Set(names.filter((name) => ['cosigner', 'relay'].includes(name)));
-  const goesOn = () => (performance.now() < endMs || late.size > 0) && sizes.alive;
   const targets = names.map((name) => {
-    const chainId = `fuzz-${name}`;
-    return new Target(name, seed, TARGETS[name].signs ? new Oracle(chainId, publicKeyOf(cluster, chainId)) : undefined);
+    const oracle = TARGETS[name].signs ? new Oracle(`fuzz-${name}`, publicKeyOf(cluster, `fuzz-${name}`)) : undefined;
+    return new Target(name, seed, oracle, budget);
   });
+  const running = new Set(names);
+  // The liar's cluster and the relay start and end later. Nodes that left before them would raise the alarm for silence.
+  const waitsForLate = () => running.has('cosigner') || running.has('relay');
   const runs = targets.map(async (target) => {
-    await runTarget(target, goesOn);
-    late.delete(target.name);
+    const hasBudget = target.begin();
+    await runTarget(target, () => (hasBudget() || waitsForLate()) && sizes.alive);
+    running.delete(target.name);
   });
+  const goesOn = () => running.size > 0 && sizes.alive;
   await Promise.all([sizes.watch(goesOn), followMarks(targets, goesOn), ...runs]);
   await sizes.quiet();
   await canary.stop();
@@ -118,7 +128,7 @@ function report(target) {
     `${name}: nothing wrong`,
     wrong.map((each) => each.slice(0, 2000)),
   );
-  checkNone(`${name}: had cases`, cases > 0 ? [] : ['none; its set-up may need more --minutes']);
+  check(`${name}: had its cases`, cases >= (flags.cases ?? 1), `only ${cases} in ${budget.minutes} minutes`);
   if (TARGETS[name].reads)
     checkNone(`${name}: some were read, and some refused`, answer > 0 && refusal > 0 ? [] : ['not both']);
   if (oracle !== undefined)

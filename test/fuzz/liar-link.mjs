@@ -28,9 +28,9 @@ const QUESTIONS = [
 ];
 
 /** @returns the protocol versions in which a lie was answered, which shows that lies get past the fence */
-export async function lieTo(target, cluster, name, { bootId, goesOn, aboutEpochs }) {
+export async function lieTo(target, cluster, name, { bootId, goesOn, aboutEpochs, harm }) {
   const identity = { ...identityOf(cluster, LIAR), checkServerIdentity: () => undefined };
-  const memory = { liar: new Liar(CHAIN), pool: [], answeredIn: new Set(), aboutEpochs };
+  const memory = { liar: new Liar(CHAIN), pool: [], answeredIn: new Set(), aboutEpochs, harm };
   for (let count = 0; goesOn(); count++) {
     const session = connect(`https://127.0.0.1:${peerPort(cluster, name)}`, identity);
     session.on('error', () => {});
@@ -74,7 +74,7 @@ class Link {
   }
 
   lie(random) {
-    const { liar, pool, aboutEpochs } = this.#memory;
+    const { liar, pool, aboutEpochs, harm } = this.#memory;
     const epochLie = () => encode([{ field: CEREMONY_FIELD, fields: liar.lie(random, 'Ceremony') }]);
     const anyFrame = () =>
       random.weighted([
@@ -86,7 +86,9 @@ class Link {
       ])();
     const frame = () => {
       const bytes = anyFrame();
-      return aboutEpochs || !isCeremony(bytes) ? bytes : Buffer.alloc(0);
+      if (!aboutEpochs && isCeremony(bytes)) return Buffer.alloc(0);
+      harm.sent(bytes);
+      return bytes;
     };
     const json = () => Buffer.from(JSON.stringify(mutateJson(random, random.pick(QUESTIONS))));
     const exchange = (kind, id) => {

@@ -38,8 +38,8 @@ export async function runRelay(target, chainId, minutes) {
     await cosigners.untilConnected();
     await node.getPublicKey();
     const sizes = new Sizes(new Map([['relay', relay.child]]));
-    const endMs = performance.now() + minutes * 60_000;
-    const goesOn = () => performance.now() < endMs && sizes.alive;
+    const hasBudget = target.begin();
+    const goesOn = () => hasBudget() && sizes.alive;
     const watched = sizes.watch(goesOn);
     const knocks = [];
     while (goesOn()) {

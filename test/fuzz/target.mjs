@@ -17,11 +17,21 @@ export class Target {
   outcomes = { refusal: 0, closed: 0, answer: 0, signature: 0, waited: 0 };
   wrong = [];
   #height = 0n;
+  #budget;
 
-  constructor(name, seed, oracle) {
+  /** @param {{ cases: number, minutes: number }} budget - the run ends when one of them is used up */
+  constructor(name, seed, oracle, budget) {
+    this.#budget = budget;
     this.name = name;
     this.seed = seed;
     this.oracle = oracle;
+  }
+
+  /** Begins a share of the run. @returns {() => boolean} whether it goes on */
+  begin({ share = 1, msMin = 0 } = {}) {
+    const last = this.cases + share * this.#budget.cases;
+    const endMs = performance.now() + Math.max(msMin, share * this.#budget.minutes * 60_000);
+    return () => this.cases < last && performance.now() < endMs;
   }
 
   /** The next case: the same number is the same input under one seed. */
