@@ -31,6 +31,21 @@ it('Horcrux has no row that needs a patch', () => {
   expect([list('quorumsign').status, list('horcrux').status]).toEqual([0, 2]);
 });
 
+const LATE = { verdict: 'failed', doubled: [], refused: [] };
+it.each([
+  ['shows its fault in a later run is exempt', [{ verdict: 'passed' }, LATE], 'exempt a known failure'],
+  ['always passes fails', [{ verdict: 'passed' }], 'FAILED none of 6 runs'],
+  ['signs twice fails', [{ ...LATE, name: 'doubled', doubled: ['height 3'] }], 'FAILED doubled'],
+  ['breaks off fails', [{ verdict: 'failed', name: 'broken', problem: 'no leader' }], 'FAILED broken'],
+])('a known failure that %s', (_title, results, line) => {
+  const module = new URL('../chaos/sick/known-failures.mjs', import.meta.url);
+  const code = `import { expectFailure, KNOWN_FAILURES } from ${JSON.stringify(module)};
+    const results = ${JSON.stringify(results)};
+    await expectFailure(KNOWN_FAILURES['lossy-machine-serving'], () => (results.length > 1 ? results.shift() : results[0]));`;
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' });
+  expect(stdout.slice(0, line.length)).toBe(line);
+});
+
 it('a skipped or exempt row has not passed', () => {
   const code = `import { count } from ${JSON.stringify(new URL('../chaos/sick/table.mjs', import.meta.url))};
     for (const verdict of ['skipped', 'exempt', 'passed', 'failed']) count({ name: verdict, verdict });`;
