@@ -1,17 +1,20 @@
-import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { configDefaults, mergeConfig, type ViteUserConfig } from 'vitest/config';
 import { COMPILED, compiled } from './test/support/compiled.js';
+import { skipReporter } from './test/support/skip-reporter.js';
 import { smallSegments } from './test/support/small-segments.mjs';
 import { type Files, filesOf } from './test/support/test-groups.js';
 import './test/support/temporary-on-disk.mjs';
 
+// biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the tests.
+const { sources, build, workers = 2 } = filesOf(process.env.TEST_GROUP);
 const conditions = ['quorumsign-source', 'node', 'import', 'module', 'default'];
-const setupFiles = ['test/support/match-patterns.ts', 'test/support/open-files.ts'];
+const setupFiles = ['test/support/fixed-seed.ts', 'test/support/match-patterns.ts', 'test/support/open-files.ts'];
 const test = {
   setupFiles,
   // Much longer than any test takes alone, because the machine may be busy.
   testTimeout: 120_000,
   hookTimeout: 120_000,
-  maxWorkers: 2,
+  maxWorkers: workers,
   // To load all modules again for each file takes a quarter of the time.
   isolate: false,
 };
@@ -38,10 +41,8 @@ function onBuild(files: Files): ViteUserConfig {
   };
 }
 
-// biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the tests.
-const { sources, build } = filesOf(process.env.TEST_GROUP);
-export default defineConfig(
+const config: ViteUserConfig =
   build === undefined
     ? onSources(sources)
-    : { test: { projects: [onBuild({ name: 'build', ...build }), onSources({ name: 'sources', ...sources })] } },
-);
+    : { test: { projects: [onBuild({ name: 'build', ...build }), onSources({ name: 'sources', ...sources })] } };
+export default mergeConfig(config, { test: { reporters: [...configDefaults.reporters, skipReporter] } });

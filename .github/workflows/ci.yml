@@ -3,13 +3,15 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
   workflow_call:
 permissions:
   contents: read
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v5
         with:
@@ -33,6 +35,9 @@ jobs:
       - name: Fetch RFC 9591 for its test vectors
         run: curl --fail --silent --show-error --location --retry 3 --create-dirs --output "$RUNNER_TEMP/vectors/rfc9591.txt" https://www.rfc-editor.org/rfc/rfc9591.txt
       - name: Run the suites as root, because some mount file systems and make networks
+        env:
+          # Every suite runs each night, and before a tag is published.
+          FORM: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && '--all' || '' }}
         run: |
           sudo git config --system --add safe.directory '*'
-          sudo env "PATH=$PATH" "QUORUMSIGN_VECTORS=$RUNNER_TEMP/vectors" bash .ci/run
+          sudo env "PATH=$PATH" "QUORUMSIGN_VECTORS=$RUNNER_TEMP/vectors" bash .ci/run ${FORM:+"$FORM"}

@@ -31,7 +31,7 @@ for (const [heading, { programs, open }] of Object.entries(STORES))
   await test(heading, async () => {
     const missing = programs.filter((program) => find(program) === undefined);
     if (missing.length > 0)
-      return skip(heading, `${missing.join(', ')} not found: see The longer tests in CONTRIBUTING.md`);
+      return skip(heading, `${missing.join(', ')} not found: see What the suites need in test/README.md`);
     const folder = temporaryDirectory('secrets');
     // Nothing else is inherited, so no program finds a real store or real credentials.
     const lab = { folder, servers: [], env: { PATH, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' } };

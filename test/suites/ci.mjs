@@ -1,27 +1,30 @@
 // Chooses the steps of `.ci/run` by its flags. It runs before anything is installed.
 
 import { parseArgs } from 'node:util';
-import { runSteps } from './run-steps.mjs';
+import { areTiersChecked, RECORD, recordTiers } from './audit-tiers.mjs';
+import { runSteps, stepsOf } from './run-steps.mjs';
 import { SUITES } from './suites.mjs';
 import '../support/temporary-on-disk.mjs';
 
-const options = { all: { type: 'boolean' }, release: { type: 'boolean' }, only: { type: 'string', multiple: true } };
-const { all, release, only } = parseArgs({ options }).values;
-const unknown = only?.find((name) => !SUITES.some((suite) => suite.name === name));
-if (unknown !== undefined) {
-  console.error(`There is no suite ${unknown}. test/SUITES.md has their names.`);
-  process.exit(2);
+const { all, release, only, 'may-skip': maySkip } = readFlags();
+const tiersHaveChanged = only.length === 0 && !areTiersChecked();
+if (tiersHaveChanged) console.log(`The audit's tiers differ from ${RECORD}, so their mutants and their model run too.`);
+const steps = stepsOf(SUITES, { all, release, only, tiersHaveChanged });
+const results = await runSteps(steps, { maySkip, excusesLoad: !release, write: (text) => process.stdout.write(text) });
+const hasPassed = ({ name }) => results.find((each) => each.name === name)?.verdict === 'passed';
+if (tiersHaveChanged && SUITES.filter(({ when }) => when === 'tiers').every(hasPassed)) recordTiers();
+process.exitCode = results.some(({ verdict }) => verdict === 'FAILED') ? 1 : 0;
+
+function readFlags() {
+  const names = { type: 'string', multiple: true, default: [] };
+  try {
+    const options = { all: { type: 'boolean' }, release: { type: 'boolean' }, only: names, 'may-skip': names };
+    const { values } = parseArgs({ options });
+    const unknown = [...values.only, ...values['may-skip']].find((name) => !SUITES.some((each) => each.name === name));
+    if (unknown !== undefined) throw new Error(`There is no suite ${unknown}. test/SUITES.md has their names.`);
+    return values;
+  } catch (error) {
+    console.error(error.message);
+    process.exit(2);
+  }
 }
-const steps = SUITES.filter(({ name }) => only?.includes(name) ?? true).flatMap(({ name, both, short, long }) => {
-  const form = both ?? (all || release ? long : short) ?? (only && (short ?? long));
-  return form === undefined ? [] : { name, seconds: form[0], command: form[1] };
-});
-const { QUORUMSIGN_VECTORS } = process.env;
-if (!QUORUMSIGN_VECTORS && only === undefined)
-  steps.push({
-    name: 'published-vectors',
-    seconds: 10,
-    command: "echo '!! SKIPPED QUORUMSIGN_VECTORS is not set: see Test vectors in CONTRIBUTING.md'",
-  });
-const isGood = await runSteps(steps, { maySkip: !release, write: (text) => process.stdout.write(text) });
-process.exitCode = isGood ? 0 : 1;

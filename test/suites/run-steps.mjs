@@ -1,35 +1,60 @@
-// Runs checks one after the other, and counts them. A check that prints `!! SKIPPED` has not passed.
+// Runs suites one after the other, and counts them. One that prints `!! SKIPPED` fails, unless the caller has named it.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
+import { OVERLOADED } from '../support/excuse.mjs';
 
 const TAIL_LINES = 60;
 
-/** @returns whether none has failed */
-export async function runSteps(steps, { maySkip, write }) {
+/** @returns {{ name: string, seconds: number, command: string }[]} the form of each suite that these flags choose */
+export function stepsOf(suites, { all = false, release = false, only = [], tiersHaveChanged = false }) {
+  const formOf = ({ name, when, both, short = both, long = both }) => {
+    if (only.length > 0 && !only.includes(name)) return undefined;
+    if (only.length > 0) return release ? (long ?? short) : (short ?? long);
+    if (release || (when === 'tiers' && tiersHaveChanged)) return long;
+    return all || when === 'always' ? short : undefined;
+  };
+  return suites.flatMap((suite) => {
+    const form = formOf(suite);
+    return form === undefined ? [] : { name: suite.name, seconds: form[0], command: form[1] };
+  });
+}
+
+/**
+ * @param {object} options
+ * @param {string[]} options.maySkip - suites that may leave out what this machine cannot run
+ * @param {boolean} options.excusesLoad - any suite may leave votes unjudged that were late on an overloaded machine
+ * @param {(text: string) => void} options.write
+ */
+export async function runSteps(steps, { maySkip, excusesLoad, write }) {
   const results = [];
   for (const step of steps) {
     write(`\n== ${step.name}\n`);
-    results.push(await runStep(step, { maySkip, write }));
+    const isAllowed = (skip) => maySkip.includes(step.name) || (excusesLoad && skip.endsWith(OVERLOADED));
+    results.push(await runStep(step, { isAllowed, write }));
     write(`-- ${summaryOf(results.at(-1))}\n`);
   }
   const having = (verdict) => results.filter((each) => each.verdict === verdict);
   const [passed, failed, skipped] = ['passed', 'FAILED', 'skipped'].map(having);
   const lastPage = [
     ...results.flatMap(({ name, skips }) => skips.map((line) => `${name}: ${line}`)),
-    ...failed.flatMap(({ name, tail }) => ['', `!! FAILED ${name}, the end of its output:`, ...tail]),
+    ...failed.flatMap(({ name, status, tail }) =>
+      status === 0
+        ? ['', `!! FAILED ${name}, because it has skipped something. To leave that out, give --may-skip ${name}`]
+        : ['', `!! FAILED ${name}, the end of its output:`, ...tail],
+    ),
     '',
     ...results.map(summaryOf),
     '',
-    `${skipped.length} skipped, wholly or in part; ${results.reduce((sum, { seconds }) => sum + seconds, 0)} s in all`,
-    `${passed.length} passed, ${failed.length} failed`,
+    `${results.reduce((sum, { seconds }) => sum + seconds, 0)} s in all`,
+    `${passed.length} passed, ${failed.length} failed${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`,
   ];
   write(`${lastPage.join('\n')}\n`);
-  return failed.length === 0;
+  return results;
 }
 
-async function runStep({ name, seconds, command }, { maySkip, write }) {
+async function runStep({ name, seconds, command }, { isAllowed, write }) {
   const startMs = performance.now();
   // `timeout` ends the processes that the check has started, too.
   const child = spawn('timeout', ['--kill-after=10', `${seconds}`, 'bash', '-c', `exec 2>&1; ${command}`], {
@@ -44,11 +69,12 @@ async function runStep({ name, seconds, command }, { maySkip, write }) {
   // With CI set, vitest begins what a test prints with colour codes, which would hide a skip.
   const lines = stripVTControlCharacters(output).split('\n');
   const skips = lines.filter((line) => line.startsWith('!! SKIPPED'));
-  const hasFailed = status !== 0 || (skips.length > 0 && !maySkip);
+  const hasFailed = status !== 0 || !skips.every(isAllowed);
   const verdict = hasFailed ? 'FAILED' : skips.length > 0 ? 'skipped' : 'passed';
   return {
     name,
     verdict,
+    status,
     skips,
     tail: lines.slice(-TAIL_LINES),
     seconds: Math.round((performance.now() - startMs) / 1000),

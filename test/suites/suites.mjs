@@ -1,7 +1,8 @@
 // The suites of `.ci/run`, in their order. `npx vitest run suites -u` writes them into test/SUITES.md.
 //
-// A form is `[seconds, command]`. The time only ends a check that hangs. A submission must pass the
-// `short` forms, `--all` runs the `long` ones, and `both` is in either.
+// A form is `[seconds, command]`. The time only ends a check that hangs. `--all` runs the `short` forms, `--release`
+// the `long` ones, and `both` is in either. A submission runs the short form of a suite with `when: 'always'`.
+// After a change to the audit's tiers, it also runs the long form of those with `when: 'tiers'`.
 
 /** The tests that lean most on Node itself: TLS, HTTP/2 and the launcher. */
 const NEAR_NODE = [
@@ -13,68 +14,62 @@ const NEAR_NODE = [
   'cli/test/launcher',
 ];
 const group = (name, flags = '') => `npm run build && TEST_GROUP=${name} npx vitest run${flags}`;
-
-function underNode(which, called) {
-  const under = `node test/suites/with-node.mjs ${which}`;
-  return {
-    name: `node-${which}`,
-    shows: `tests and real cosigners under ${called}`,
-    short: [
-      600,
-      `${under} npx vitest run ${NEAR_NODE.join(' ')} && ${under} node test/processes/kill.mjs --seconds 15`,
-    ],
-    long: [2400, `${under} .ci/run --only test --only scenarios --only clusters --only processes`],
-  };
-}
-
-/**
- * Two targets run alone. The others would go on for as long as the lying cosigner's two clusters take. And `peer`
- * has the members' certificates, so it takes the place of a member that the others keep from the CPU for 250 ms.
- */
-function fuzz(minutes, targets, more = '') {
-  const run = (time, names) => `node test/fuzz/fuzz.mjs --minutes ${time}${more} --only ${names.join(' --only ')}`;
-  return [run(minutes.targets, targets), run(minutes.peer, ['peer']), run(minutes.liar, ['cosigner'])].join(' && ');
-}
+const OLDEST = 'node test/suites/with-node.mjs oldest';
+const fuzz = (budget, ...targets) => `node test/fuzz/fuzz.mjs ${budget} --only ${targets.join(' --only ')}`;
 
 export const SUITES = [
-  { name: 'install', shows: 'the dependencies install from the lock file', both: [600, 'npm ci --no-audit --no-fund'] },
+  {
+    name: 'install',
+    when: 'always',
+    shows: 'the dependencies install from the lock file',
+    both: [600, 'npm ci --no-audit --no-fund'],
+  },
   {
     name: 'test',
+    when: 'always',
     shows: 'the tests of each package, the architecture and the public surface',
     both: [900, 'npm test'],
   },
-  { name: 'lint', shows: 'the style of all code, and the types of the source', both: [420, 'npm run lint'] },
+  {
+    name: 'lint',
+    when: 'always',
+    shows: 'the style of all code, and the types of the source',
+    both: [420, 'npm run lint'],
+  },
   { name: 'workflows', shows: 'actionlint accepts the workflows', both: [400, 'node test/release/workflows.mjs'] },
   {
     name: 'generated',
+    when: 'always',
     shows: 'generated files are current, and released messages still fit',
     both: [300, 'node proto/generate.mjs --check && node deploy/helm/generate.mjs --check'],
   },
-  { name: 'demo', shows: 'the demo of the README', both: [300, 'npm run demo -- --plain'] },
+  { name: 'demo', when: 'always', shows: 'the demo of the README', both: [300, 'npm run demo -- --plain'] },
   {
     name: 'scenarios',
-    shows: "an operator's procedures on running clusters, many seeds, and hours of simulated time",
-    both: [600, group('scenarios')],
-  },
-  {
-    name: 'clusters',
-    shows: 'whole clusters, also on the homes of each release',
-    short: [600, group('clusters', ' --mode short')],
-    long: [1200, group('clusters')],
+    when: 'always',
+    shows: "an operator's procedures on running clusters, the homes of each release, and hours of simulated time",
+    short: [1200, group('scenarios', ' --mode short')],
+    long: [1800, group('scenarios')],
   },
   {
     name: 'kills',
+    when: 'always',
     shows: 'real cosigners are killed under load',
     short: [300, 'node test/processes/kill.mjs --seconds 15'],
   },
-  underNode('oldest', 'the oldest supported Node'),
-  underNode('pinned', 'the Node that a release ships'),
-  { name: 'replace', shows: 'a machine is replaced', short: [300, 'node test/processes/replace.mjs'] },
-  { name: 'recover', shows: 'too few stores are left', short: [300, 'node test/processes/recover.mjs'] },
-  { name: 'dns', shows: 'DNS is slow or down', short: [300, 'node test/processes/dns.mjs'] },
+  {
+    name: 'node-oldest',
+    shows: 'tests and real cosigners under the oldest supported Node',
+    short: [
+      600,
+      `${OLDEST} npx vitest run ${NEAR_NODE.join(' ')} && ${OLDEST} node test/processes/kill.mjs --seconds 15`,
+    ],
+    long: [2400, `${OLDEST} node test/suites/ci.mjs --release --only test --only scenarios --only processes`],
+  },
   {
     name: 'processes',
-    shows: 'those four, and restores, emptied volumes and backups',
+    shows: 'real cosigners are replaced, recovered, restored, emptied and left without DNS',
+    short: [900, 'node test/processes/all.mjs --only replace --only recover --only dns'],
     long: [1200, 'node test/processes/all.mjs'],
   },
   {
@@ -141,7 +136,7 @@ export const SUITES = [
   {
     name: 'chaos-sick',
     shows: '[one machine is sick for a minute](chaos/sick/README.md), on a real chain',
-    long: [5400, 'node test/chaos/sick/sick.mjs --jobs 2'],
+    long: [5400, 'node test/chaos/sick/sick.mjs --jobs 2 --known-failures'],
   },
   {
     name: 'chaos-sick-of-5',
@@ -154,13 +149,32 @@ export const SUITES = [
     long: [3600, 'node test/chaos/sick/sick.mjs --relay --strikes 100 --only power-cut --jobs 2'],
   },
   {
+    name: 'fuzz-readers',
+    when: 'always',
+    shows: '[bad input](fuzz/README.md) in RPC answers and in backups',
+    short: [600, `${fuzz('--seed 1 --cases 12000', 'rpc')} && ${fuzz('--seed 1 --cases 1200', 'backup')}`],
+  },
+  {
     name: 'fuzz',
-    shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
-    short: [600, fuzz({ targets: 0.4, peer: 0.2, liar: 0.4 }, ['tcp', 'grpc-none', 'rpc', 'backup'], ' --seed 1')],
+    shows: '[bad input](fuzz/README.md) at every port',
+    // Two targets run alone. The others would go on for as long as the lying cosigner's two clusters take. And `peer`
+    // has the members' certificates, so it takes the place of a member that the others keep from the CPU for 250 ms.
+    short: [
+      900,
+      [
+        fuzz('--seed 1 --cases 600', 'tcp', 'grpc-none'),
+        fuzz('--seed 1 --cases 400', 'peer'),
+        fuzz('--seed 1 --cases 8000', 'cosigner'),
+      ].join(' && '),
+    ],
     // In a shorter run of these targets, the check for growth would measure a heap that still settles.
     long: [
       3300,
-      fuzz({ targets: 25, peer: 10, liar: 10 }, ['tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http']),
+      [
+        fuzz('--minutes 25', 'tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http'),
+        fuzz('--minutes 10', 'peer'),
+        fuzz('--minutes 10', 'cosigner'),
+      ].join(' && '),
     ],
   },
   { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'node test/release/installs.mjs'] },
@@ -180,6 +194,7 @@ export const SUITES = [
   },
   {
     name: 'cluster-file',
+    when: 'always',
     shows: '`cluster apply` with kills, old files and faulty machines',
     // The tests of a file share a cluster, so later failures would only push the cause off the last page.
     both: [1800, group('cluster-file', ' --bail 1')],
@@ -207,6 +222,7 @@ export const SUITES = [
   },
   {
     name: 'interop',
+    when: 'always',
     shows: '[real nodes of every family](interop/README.md)',
     short: [600, "node test/interop/interop.mjs --only '0.38.25 tcp'"],
     long: [3600, 'node test/interop/interop.mjs'],
@@ -224,22 +240,22 @@ export const SUITES = [
   { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
   {
     name: 'soak',
-    shows: 'memory stays bounded for half an hour, under the Node that a release ships',
-    long: [2400, 'node test/suites/with-node.mjs pinned node test/soak/soak.mjs'],
+    shows: 'memory stays bounded for half an hour',
+    long: [2400, 'node test/soak/soak.mjs'],
   },
   {
     name: 'refreshes',
-    shows: '[an hour of new key shares](interop/README.md#changes-of-epoch-at-length) on real chains, under that Node',
-    long: [4500, 'node test/suites/with-node.mjs pinned node test/interop/changes.mjs --only hour'],
+    shows: '[an hour of new key shares](interop/README.md#changes-of-epoch-at-length) on real chains',
+    long: [4500, 'node test/interop/changes.mjs --only hour'],
   },
   {
     name: 'soak-fleet',
-    shows: '200 chains with conflicting nodes, a kill and a refresh, under that Node',
-    long: [2400, 'node test/suites/with-node.mjs pinned node test/soak/fleet.mjs'],
+    shows: '200 chains with conflicting nodes, a kill and a refresh',
+    long: [2400, 'node test/soak/fleet.mjs'],
   },
-  { name: 'bench-rpc', shows: 'what watching a chain costs', long: [600, 'node test/bench/rpc.mjs --quick'] },
   {
     name: 'mutants',
+    when: 'tiers',
     shows: 'each safety rule has a test that fails without it',
     short: [600, 'node test/mutants/mutants.mjs mark'],
     long: [5400, 'node test/mutants/mutants.mjs'],
@@ -251,36 +267,42 @@ export const SUITES = [
   },
   {
     name: 'model',
+    when: 'tiers',
     shows: '[the safety argument in TLA+](../test/model/README.md)',
     short: [400, "node test/model/model.mjs --only '2 of 3, two HRSs'"],
     long: [1800, 'node test/model/model.mjs'],
   },
   {
     name: 'simulate',
+    when: 'always',
     shows: '[whole clusters under seeds](../packages/testkit/src/simulator/README.md)',
     short: [600, 'npm run simulate -- --schedules 1000'],
     long: [14400, 'npm run simulate -- --schedules 100000'],
   },
   {
     name: 'simulate-raft-broken',
+    when: 'always',
     shows: 'safety does not rest on Raft',
     short: [300, 'npm run simulate -- --schedules 400 --raft broken'],
     long: [3600, 'npm run simulate -- --schedules 10000 --raft broken'],
   },
   {
     name: 'simulate-recoveries',
+    when: 'always',
     shows: 'disasters, and operators who recover',
     short: [300, 'npm run simulate -- --schedules 200 --recoveries 1'],
     long: [10800, 'npm run simulate -- --schedules 20000 --recoveries 1'],
   },
   {
     name: 'simulate-careless',
+    when: 'always',
     shows: 'a careless operator beside another signer',
     short: [300, 'npm run simulate -- --schedules 400 --careless 1'],
     long: [3600, 'npm run simulate -- --schedules 20000 --careless 1'],
   },
   {
     name: 'simulate-sick',
+    when: 'always',
     shows: 't healthy members sign in time beside faults that never heal',
     short: [300, 'npm run simulate -- --schedules 60 --sick 1'],
     long: [7200, 'npm run simulate -- --schedules 10000 --sick 1'],

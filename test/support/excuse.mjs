@@ -3,6 +3,8 @@
 
 import { skip } from './suite.mjs';
 
+/** How the line of such a skip ends. */
+export const OVERLOADED = 'some were late or missed while this machine was overloaded';
 const told = new Set();
 
 /** Skips it, once. @param {string} what - is not judged */
@@ -11,7 +13,7 @@ export function excuseByLoad(what) {
   told.add(what);
   // A skip counts only at the start of a line, and other output may not have ended its own.
   console.log();
-  skip(what, 'some were late or missed while this machine was overloaded');
+  skip(what, OVERLOADED);
 }
 
 /** `quorumsign demo` excuses late votes in its summary, and ends with 0. This skips such a run. */

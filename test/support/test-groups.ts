@@ -1,5 +1,5 @@
 /**
- * Divides vitest's files among suites, each of which a submission must pass. `npm test` has every file that
+ * Divides vitest's files among suites. `npm test` has every file that
  * is not named here, so none can be left out.
  */
 
@@ -10,7 +10,6 @@ const files = (where: string, ...names: string[]): string[] =>
   names.map((name) => `packages/${where.replace(/^[^/]+/, '$&/test')}/${name}.test.ts`);
 
 const SLOW: Record<string, string[]> = {
-  clusters: files('cli', 'demo/command', 'released-homes', 'released-states', 'recover'),
   'cluster-file': [
     ...files('cli/cluster-file', 'apply', 'approvals', 'commands', 'converges', 'halfway', 'interrupt', 'kills'),
     ...files('cli/cluster-file', 'offline', 'recover-testimony'),
@@ -29,13 +28,14 @@ const SLOW: Record<string, string[]> = {
     // An operator's procedures, with a new running cluster for each.
     ...files('cli', 'backup', 'backup-running', 'keys-export', 'keys-rescue', 'keys-rotation', 'later-epochs'),
     ...files('cli', 'recover-by-hand', 'migrate-home', 'pause-stopped', 'reset-and-recover', 'resume'),
+    ...files('cli', 'demo/command', 'released-homes', 'released-states', 'recover'),
     ...files('cli', 'old-heights', 'recovered-marks', 'unlisted-keys', 'way-out'),
     ...files('testkit/chaos', 'command'),
     // Many seeds, or hours of simulated time.
-    ...files('core', 'epochs/every-step', 'height-budget', 'heights-used-up'),
+    ...files('core', 'epochs/every-step', 'height-budget', 'heights-used-up', 'honest-nodes', 'after-a-pause'),
     ...files('daemon', 'silence'),
     ...files('raft-ts', 'random-schedules'),
-    ...files('testkit/simulator', 'simulator'),
+    ...files('testkit/simulator', 'simulator', 'leader-policy', 'careless', 'recoveries', 'sickness'),
   ],
 };
 
@@ -59,13 +59,14 @@ export interface Files {
  *
  * @param group - without one, vitest finds every file, and runs it on the sources
  */
-export function filesOf(group: string | undefined): { sources: Files; build?: Files } {
+export function filesOf(group: string | undefined): { sources: Files; build?: Files; workers?: number } {
   if (group === undefined) return { sources: { include: ALL } };
   if (group === 'quick') {
     const exclude = [...Object.values(SLOW).flat(), ...MOCKING];
     return { sources: { include: MOCKING }, build: { include: ALL, exclude } };
   }
   const include = SLOW[group];
-  if (include !== undefined) return { sources: { include: [] }, build: { include } };
+  // These files wait for their clusters about half of the time.
+  if (include !== undefined) return { sources: { include: [] }, build: { include }, workers: 4 };
   throw new Error(`expected TEST_GROUP to be one of quick, ${Object.keys(SLOW).join(', ')}; found "${group}"`);
 }

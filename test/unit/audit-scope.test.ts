@@ -2,9 +2,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+// @ts-expect-error: plain JavaScript
+import { rowsOf, TIERS } from '../suites/audit-tiers.mjs';
 
 const packages = fileURLToPath(new URL('../../packages', import.meta.url));
-const page = readFileSync(join(packages, '../docs/assurance.md'), 'utf8');
 
 const sources = readdirSync(packages)
   .filter((name) => name !== 'testkit')
@@ -16,21 +17,10 @@ const sources = readdirSync(packages)
   .filter((file) => file.endsWith('.ts') && !file.includes('/gen/') && !file.endsWith('/index.ts'));
 
 const textOf = (file: string) => readFileSync(join(packages, file), 'utf8');
-const sectionOf = (title: string, level = '##') =>
-  page.split(`\n${level} `).find((each) => each.startsWith(title)) ?? '';
 const isIn = (paths: string[]) => (file: string) => paths.some((path) => file === path || file.startsWith(`${path}/`));
 
-function rowsOf(section: string) {
-  return [...section.matchAll(/^\| (`.*?`) \| (.*?) \|/gm)].map(([, cell, lines]) => ({
-    lines: Number(lines.replace(',', '')),
-    paths: [...cell.matchAll(/`(.*?)(?:\{(.*?)\}\.ts)?`/g)].flatMap(
-      ([, start, names]) => names?.split(', ').map((name) => `${start}${name}.ts`) ?? start,
-    ),
-  }));
-}
-
 describe('the tiers', () => {
-  const [first, second] = ['First tier', 'Second tier'].map((title) => rowsOf(sectionOf(title, '###')));
+  const [first, second] = TIERS;
 
   it.each([...first, ...second])('give the size of $paths.0 and its row', ({ paths, lines }) => {
     const counted = sources.filter(isIn(paths)).map(textOf).join('').split('\n').length;
@@ -54,7 +44,7 @@ describe.each([
   ['Never two signatures', /\b(MarkRecord|floorMark|markRecord|DurableLog|CoreRecord|\w+HomeStore)\b/],
   ['The key never leaks', /\b(SigningShare|KeyShareSet|NoncePair|HomeKey|importValidatorKey|findPassphrase)\b/],
 ])('%s', (title, handles) => {
-  const listed = rowsOf(sectionOf(title)).flatMap(({ paths }) => paths);
+  const listed = rowsOf(title).flatMap(({ paths }) => paths);
 
   it('lists only what exists', () => {
     expect(listed.length).toBeGreaterThan(5);

@@ -6,21 +6,41 @@ import { expect, it } from 'vitest';
 
 type Form = [number, string] | undefined;
 const path = (file: string) => fileURLToPath(new URL(`../../${file}`, import.meta.url));
-const { SUITES }: { SUITES: { name: string; shows: string; both: Form; short: Form; long: Form }[] } = await import(
-  path('test/suites/suites.mjs')
-);
-const { runSteps } = await import(path('test/suites/run-steps.mjs'));
+type Suite = { name: string; when?: string; shows: string; both: Form; short: Form; long: Form };
+const { SUITES }: { SUITES: Suite[] } = await import(path('test/suites/suites.mjs'));
+const { runSteps, stepsOf } = await import(path('test/suites/run-steps.mjs'));
+const { OVERLOADED } = await import(path('test/support/excuse.mjs'));
 
 const cell = (form: Form) => (form === undefined ? '' : `\`${form[1]}\``);
+const WHEN = { always: 'the short form', tiers: 'the long form, if the tiers have changed' };
 const rows = SUITES.map(
-  ({ name, shows, both, short, long }) =>
-    `| ${name} | ${shows} | ${cell(both ?? short)} | ${both ? 'the same' : cell(long)} |\n`,
+  ({ name, when, shows, both, short, long }) =>
+    `| ${name} | ${shows} | ${WHEN[when] ?? ''} | ${cell(both ?? short)} | ${both ? 'the same' : cell(long)} |\n`,
 );
 
 it('the page has the suites that .ci/run runs', async () => {
   const head =
-    '# The suites\n\nThis table is written from `suites/suites.mjs`.\n\n| name | what it shows | `.ci/run` | `.ci/run --all` |\n| --- | --- | --- | --- |\n';
+    '# The suites\n\nThis table is written from `suites/suites.mjs`.\n\n' +
+    '| name | what it shows | `.ci/run` | short form, `--all` | long form, `--release` |\n| --- | --- | --- | --- | --- |\n';
   await expect(head + rows.join('')).toMatchFileSnapshot(path('test/SUITES.md'));
+});
+
+it.each([
+  [{}, 'always short'],
+  [{ tiersHaveChanged: true }, 'always short, tiers long'],
+  [{ all: true }, 'always short, tiers short, other both'],
+  [{ release: true }, 'always long, tiers long, other both, slow long'],
+  [{ only: ['slow', 'tiers'] }, 'tiers short, slow long'],
+  [{ only: ['tiers'], release: true }, 'tiers long'],
+])('%j chooses %s', (flags, chosen) => {
+  const [short, long, both] = ['short', 'long', 'both'].map((command) => [1, command]);
+  const suites = [
+    ...['always', 'tiers'].map((when) => ({ name: when, when, short, long })),
+    { name: 'other', both },
+    { name: 'slow', long },
+  ];
+  const steps = stepsOf(suites, flags).map(({ name, command }) => `${name} ${command}`);
+  expect(steps.join(', ')).toBe(chosen);
 });
 
 const git = (...args: string[]) => spawnSync('git', args, { cwd: path(''), encoding: 'utf8' }).stdout;
@@ -37,7 +57,7 @@ it('every program and every filter that a suite names is there', () => {
 
 it('every harness is run by a suite or another harness, or is named as left out', () => {
   const read = (file: string) => readFileSync(path(file), 'utf8');
-  const named = rows.join('') + read('CONTRIBUTING.md') + read('package.json');
+  const named = rows.join('') + read('CONTRIBUTING.md') + read('test/README.md') + read('package.json');
   const stories = /STORIES = '(.*)'/.exec(read('test/processes/all.mjs'))[1].split(' ');
   const harnesses = git('grep', '-lE', '^(const .* = )?suite\\(', '--', 'test/*.mjs').trim().split('\n');
   const isStarted = (file: string) =>
@@ -49,17 +69,20 @@ it('every harness is run by a suite or another harness, or is named as left out'
 
 // macOS has no `timeout`.
 it.runIf(spawnSync('timeout', ['1', 'true']).status === 0).each([
-  ['passes', 'true', true, '1 passed, 0 failed'],
-  ['fails', 'false', true, '0 passed, 1 failed'],
-  ['hangs', 'sleep 60', true, '0 passed, 1 failed'],
-  ['skips', 'echo "!! SKIPPED" >&2', true, '0 passed, 0 failed'],
-  ['skips in a release', 'echo "!! SKIPPED"', false, '0 passed, 1 failed'],
-  ['skips in colour', 'echo "\x1b[22m\x1b[39m!! SKIPPED"', false, '0 passed, 1 failed'],
-])('a step that %s is counted so', async (name, command, maySkip, last) => {
+  ['passes', 'true', {}, '1 passed, 0 failed'],
+  ['fails', 'false', { maySkip: ['fails'] }, '0 passed, 1 failed'],
+  ['hangs', 'sleep 60', {}, '0 passed, 1 failed'],
+  ['skips', 'echo "!! SKIPPED" >&2', { maySkip: ['another'] }, '0 passed, 1 failed'],
+  ['skips in colour', 'echo "\x1b[22m\x1b[39m!! SKIPPED"', {}, '0 passed, 1 failed'],
+  ['may skip', 'echo "!! SKIPPED"', { maySkip: ['may skip'] }, '0 passed, 0 failed, 1 skipped'],
+  ['is overloaded', `echo "!! SKIPPED votes: ${OVERLOADED}"`, {}, '0 passed, 0 failed, 1 skipped'],
+  ['is so in a release', `echo "!! SKIPPED votes: ${OVERLOADED}"`, { excusesLoad: false }, '0 passed, 1 failed'],
+])('a step that %s is counted so', async (name, command, options, last) => {
   let output = '';
   const write = (text: string) => {
     output += text;
   };
-  const isGood = await runSteps([{ name, seconds: name === 'hangs' ? 0.1 : 60, command }], { maySkip, write });
-  expect([isGood, output.trimEnd().split('\n').at(-1)]).toEqual([last.endsWith('0 failed'), last]);
+  const step = { name, seconds: name === 'hangs' ? 0.1 : 60, command };
+  await runSteps([step], { maySkip: [], excusesLoad: true, ...options, write });
+  expect(output.trimEnd().split('\n').at(-1)).toBe(last);
 });

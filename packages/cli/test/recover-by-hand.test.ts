@@ -51,8 +51,8 @@ const homes = () => [home(), join(directory, 'cluster', 'beta')];
 const recoverWith = async (...flags: string[]) => (await recoverTogether(homes(), ['--yes', ...flags], context)).code;
 const recover = (...more: string[]) => recoverWith(...NO_OLD_DISKS, ...more);
 const ALPHA = { cluster: 'one', cosigner: 'alpha' };
+/** Only root can give files away. */
 const isRoot = process.getuid?.() === 0;
-if (!isRoot) console.warn('!! SKIPPED root in the home of another user: only root can give files away');
 
 const marks = async () => foldRecords((await readStore(store())).records);
 

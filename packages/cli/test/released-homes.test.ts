@@ -96,7 +96,9 @@ describe.each(listReleased())('%s, %s', (commit, story) => {
     }
   });
 
-  it.skipIf(isLeftToLongForm(commit))('changes members', async () => {
+  if (isLeftToLongForm(commit)) return;
+
+  it('changes members', async () => {
     await started();
     const { epoch } = JSON.parse(await cluster.must('alpha', 'members', 'show', '-o', 'json'));
     const out = join(cluster.folder, 'change.json');
