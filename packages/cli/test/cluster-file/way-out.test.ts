@@ -98,7 +98,8 @@ it('a cluster made by apply gives its key file back, on a machine that came late
   const { id, apply } = JSON.parse(await cluster.must('delta', ...change.split(' '), '-o', 'json'));
   await cluster.apply(id, apply);
   await cluster.have(['delta'], ['3 one']);
-  expect((await leave('delta', '--dry-run')).out).toContain('Next, stop this cosigner');
+  const rehearsal = await leave('delta', '--dry-run');
+  expect(rehearsal.out, rehearsal.err).toContain('Next, stop this cosigner');
   await cluster.stop();
   expect((await leave('delta', '--yes')).code).toBe(0);
   expect(JSON.parse(readFileSync(join(out, 'one', 'priv_validator_key.json'), 'utf8'))).toEqual(key);

@@ -13,7 +13,7 @@ import { noKeyFile } from '../files/problems.js';
 import { mapSeveral } from '../files/several.js';
 import { addressOf } from './ed25519.js';
 import { chainFileName, listShares, readGroup, type ShareEntry } from './share-files.js';
-import { type EpochName, epochOfFolder, shareSetFolder } from './share-sets.js';
+import { type EpochName, epochOfFolder, listAfresh, shareSetFolder } from './share-sets.js';
 
 export interface DiskShare extends ShareEntry {
   readonly epoch: EpochName;
@@ -28,7 +28,11 @@ export interface DiskShare extends ShareEntry {
  * @param directory - the `shares` folder of a home
  * @throws Problem `key`
  */
-export async function listDiskShares(directory: string): Promise<DiskShare[]> {
+export function listDiskShares(directory: string): Promise<DiskShare[]> {
+  return listAfresh(() => readDiskShares(directory));
+}
+
+async function readDiskShares(directory: string): Promise<DiskShare[]> {
   const found: DiskShare[] = [];
   for (const epoch of await epochsOnDisk(directory)) {
     const folder = shareSetFolder(directory, epoch);

@@ -7,7 +7,7 @@
  */
 
 import { basename, join } from 'node:path';
-import { FORMATS } from '@quorumsign/base';
+import { FORMATS, isProblem } from '@quorumsign/base';
 import type { GroupPublic, SigningShare } from '@quorumsign/frost';
 import { z } from 'zod';
 import { fields, parseVersioned, renderJson, shortText, wholeNumber } from '../files/json.js';
@@ -77,11 +77,24 @@ export function epochOfFolder(folderName: string): EpochName | undefined {
 }
 
 /**
+ * A running cosigner removes an ended epoch's description, and then its folder. Either can go in the middle of a
+ * listing. That then begins again, because the next epoch's folder may have come meanwhile.
+ */
+export function listAfresh<T>(list: () => Promise<T>): Promise<T> {
+  const again = (error: unknown): Promise<T> => (isProblem(error, 'KEY_FILE_MISSING') ? list() : Promise.reject(error));
+  return list().catch(again).catch(again);
+}
+
+/**
  * The epochs after the first whose shares this home has, in the order of their numbers.
  *
  * @throws Problem `key`
  */
-export async function listEpochs(directory: string): Promise<EpochDescription[]> {
+export function listEpochs(directory: string): Promise<EpochDescription[]> {
+  return listAfresh(() => readEpochs(directory));
+}
+
+async function readEpochs(directory: string): Promise<EpochDescription[]> {
   const epochs: EpochDescription[] = [];
   for (const folder of await readPrivateFolder(directory)) {
     const epoch = epochOfFolder(folder);
