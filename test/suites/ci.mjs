@@ -7,9 +7,9 @@ import { SUITES } from './suites.mjs';
 import '../support/temporary-on-disk.mjs';
 
 const { all, release, only, 'may-skip': maySkip } = readFlags();
-const tiersHaveChanged = only.length === 0 && !areTiersChecked();
-if (tiersHaveChanged) console.log(`The audit's tiers differ from ${RECORD}, so their mutants and their model run too.`);
+const tiersHaveChanged = !areTiersChecked();
 const steps = stepsOf(SUITES, { all, release, only, tiersHaveChanged });
+if (tiersHaveChanged) console.log(`The audit's tiers differ from ${RECORD}, until their mutants and their model pass.`);
 const results = await runSteps(steps, { maySkip, excusesLoad: !release, write: (text) => process.stdout.write(text) });
 const hasPassed = ({ name }) => results.find((each) => each.name === name)?.verdict === 'passed';
 if (tiersHaveChanged && SUITES.filter(({ when }) => when === 'tiers').every(hasPassed)) recordTiers();

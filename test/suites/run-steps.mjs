@@ -10,9 +10,10 @@ const TAIL_LINES = 60;
 /** @returns {{ name: string, seconds: number, command: string }[]} the form of each suite that these flags choose */
 export function stepsOf(suites, { all = false, release = false, only = [], tiersHaveChanged = false }) {
   const formOf = ({ name, when, both, short = both, long = both }) => {
+    const isLong = release || (when === 'tiers' && tiersHaveChanged);
     if (only.length > 0 && !only.includes(name)) return undefined;
-    if (only.length > 0) return release ? (long ?? short) : (short ?? long);
-    if (release || (when === 'tiers' && tiersHaveChanged)) return long;
+    if (only.length > 0) return isLong ? (long ?? short) : (short ?? long);
+    if (isLong) return long;
     return all || when === 'always' ? short : undefined;
   };
   return suites.flatMap((suite) => {

@@ -152,7 +152,7 @@ export const SUITES = [
     name: 'fuzz-readers',
     when: 'always',
     shows: '[bad input](fuzz/README.md) in RPC answers and in backups',
-    short: [600, `${fuzz('--seed 1 --cases 12000', 'rpc')} && ${fuzz('--seed 1 --cases 1200', 'backup')}`],
+    short: [600, fuzz('--seed 1 --cases 1200', 'rpc', 'backup')],
   },
   {
     name: 'fuzz',
@@ -163,6 +163,7 @@ export const SUITES = [
       900,
       [
         fuzz('--seed 1 --cases 600', 'tcp', 'grpc-none'),
+        fuzz('--seed 1 --cases 12000', 'rpc'),
         fuzz('--seed 1 --cases 400', 'peer'),
         fuzz('--seed 1 --cases 8000', 'cosigner'),
       ].join(' && '),

@@ -32,6 +32,7 @@ it.each([
   [{ release: true }, 'always long, tiers long, other both, slow long'],
   [{ only: ['slow', 'tiers'] }, 'tiers short, slow long'],
   [{ only: ['tiers'], release: true }, 'tiers long'],
+  [{ only: ['tiers'], tiersHaveChanged: true }, 'tiers long'],
 ])('%j chooses %s', (flags, chosen) => {
   const [short, long, both] = ['short', 'long', 'both'].map((command) => [1, command]);
   const suites = [
