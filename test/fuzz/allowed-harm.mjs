@@ -2,7 +2,6 @@
 // This undoes both as an operator and a chain would, but only if the liar has really sent them.
 
 import { Frame } from '../../packages/core/dist/gen/cosigner/cosigner.js';
-import { varint } from './wire.mjs';
 
 /** As in `Permit` of cosigner.proto. */
 const OPERATOR_HOLD = 3;
@@ -11,12 +10,15 @@ export class AllowedHarm {
   /** What was undone, in words. */
   undone = [];
   #frames = [];
+  #heights = new Set();
   #hasPaused = false;
 
   /** @param {Buffer} frame - the liar sends it */
   sent(frame) {
     this.#frames.push(frame);
-    this.#hasPaused ||= notesIn(frame).some(({ pause }) => pause?.permit?.hold === OPERATOR_HOLD);
+    const read = decoded(frame);
+    for (const height of heightsIn(read)) this.#heights.add(height);
+    this.#hasPaused ||= read?.pauses?.notes.some(({ pause }) => pause?.permit?.hold === OPERATOR_HOLD);
   }
 
   /** @param {{ height: bigint }} votes - the last height that the node has asked for. It follows the mark */
@@ -43,18 +45,23 @@ export class AllowedHarm {
     }
   }
 
-  /** A height is a varint in a frame's own fields, and has eight bytes in sign bytes and marks. */
+  /** In sign bytes and stored marks, which are only bytes to the schema, a height has eight bytes. */
   #hasNamed(height) {
     const fixed = Buffer.alloc(8);
     fixed.writeBigUInt64LE(height);
-    return this.#frames.some((frame) => frame.includes(varint(height)) || frame.includes(fixed));
+    return this.#heights.has(height) || this.#frames.some((frame) => frame.includes(fixed));
   }
 }
 
-function notesIn(frame) {
+function decoded(frame) {
   try {
-    return Frame.decode(frame).pauses?.notes ?? [];
+    return Frame.decode(frame);
   } catch {
-    return []; // A cosigner cannot read it either.
+    return undefined; // A cosigner cannot read it either.
   }
+}
+
+function heightsIn(message) {
+  if (typeof message !== 'object' || message instanceof Uint8Array) return [];
+  return Object.entries(message).flatMap(([name, value]) => (name === 'height' ? value : heightsIn(value)));
 }

@@ -1,5 +1,5 @@
 // Fuzzes every port of a real 2-of-3 cluster under one seed. `--only TARGET` is repeatable. Each target runs for
-// `--minutes M` (default 1), or has `--cases N` however fast the machine is. Meanwhile an honest node asks for a vote
+// `--minutes M` (default 1), or for `--cases N`, which may take ten minutes. Meanwhile an honest node asks for a vote
 // every 200 ms. Exit code 0 only if nothing crashed, hung or grew, and no forbidden signature left.
 
 import { sleep } from '../support/cluster.mjs';
@@ -21,8 +21,8 @@ import { Sizes } from './sizes.mjs';
 import { Target } from './target.mjs';
 import { ANSWER_MS_MAX, Canary, ownFaults } from './watch.mjs';
 
-/** Only ends a target that gets no further. */
-const CASES_MINUTES_MAX = 5;
+/** A target fails if its cases take longer, so that one which gets no further ends. */
+const CASES_MINUTES_MAX = 10;
 /** For each target: `plan` runs before the cluster is made, and `run` attacks the cluster. */
 const TARGETS = {
   ...Object.fromEntries(RAW_TARGETS.map((name) => [name, { plan: planRaw, run: runRaw, signs: true }])),

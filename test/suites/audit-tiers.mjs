@@ -1,5 +1,5 @@
-// The files in which a bug can sign twice, as docs/assurance.md lists them, and whether they have changed since
-// their mutants and their model last passed. A digest in the tree says so, because a clean clone has no base to compare with.
+// The files in which a bug can sign twice, as docs/assurance.md lists them, and whether they, the mutants or the model have
+// changed since those last passed. A digest in the tree says so, because a clean clone has no base to compare with.
 
 import { hash } from 'node:crypto';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ export const TIERS = ['First tier', 'Second tier'].map((title) => rowsOf(title, 
 const patterns = TIERS.flat().flatMap(({ paths }) =>
   paths.map((path) => `packages/${path}${path.endsWith('.ts') ? '' : '/**/*.ts'}`),
 );
-const files = globSync([...patterns, 'test/model/*.{tla,mjs}'], { cwd: root }).sort();
+const files = globSync([...patterns, 'test/model/*.{tla,mjs}', 'test/mutants/*.mjs'], { cwd: root }).sort();
 /** Taken once, so that an edit during a run is not recorded as checked. */
 const digest = hash('sha256', JSON.stringify(files.map((file) => [file, read(file)])));
 

@@ -1,5 +1,6 @@
 // Chooses the steps of `.ci/run` by its flags. It runs before anything is installed.
 
+import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { areTiersChecked, RECORD, recordTiers } from './audit-tiers.mjs';
 import { runSteps, stepsOf } from './run-steps.mjs';
@@ -9,7 +10,13 @@ import '../support/temporary-on-disk.mjs';
 const { all, release, only, 'may-skip': maySkip } = readFlags();
 const tiersHaveChanged = !areTiersChecked();
 const steps = stepsOf(SUITES, { all, release, only, tiersHaveChanged });
-if (tiersHaveChanged) console.log(`The audit's tiers differ from ${RECORD}, until their mutants and their model pass.`);
+if (tiersHaveChanged)
+  console.log(`${RECORD} is outdated. It is written when mutants and model pass in one run; commit it then.`);
+if (release) {
+  const { QUORUMSIGN_TEST_SEED: seed = `${randomInt(2 ** 31)}` } = process.env;
+  Object.assign(process.env, { QUORUMSIGN_TEST_SEED: seed });
+  console.log(`A release tries new cases in the property tests: QUORUMSIGN_TEST_SEED=${seed}`);
+}
 const results = await runSteps(steps, { maySkip, excusesLoad: !release, write: (text) => process.stdout.write(text) });
 const hasPassed = ({ name }) => results.find((each) => each.name === name)?.verdict === 'passed';
 if (tiersHaveChanged && SUITES.filter(({ when }) => when === 'tiers').every(hasPassed)) recordTiers();

@@ -64,7 +64,7 @@ export const SUITES = [
       600,
       `${OLDEST} npx vitest run ${NEAR_NODE.join(' ')} && ${OLDEST} node test/processes/kill.mjs --seconds 15`,
     ],
-    long: [2400, `${OLDEST} node test/suites/ci.mjs --release --only test --only scenarios --only processes`],
+    long: [2400, `${OLDEST} bash -c 'npm test && ${group('scenarios')} && node test/processes/all.mjs'`],
   },
   {
     name: 'processes',

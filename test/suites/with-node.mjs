@@ -18,9 +18,8 @@ try {
   else {
     const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` };
     console.error(`With Node ${spawnSync('node', ['--version'], { env, encoding: 'utf8' }).stdout.trim()}`);
-    const { status, error } = spawnSync(program, args, { env, stdio: 'inherit' });
-    if (error !== undefined) throw error;
-    process.exitCode = status ?? 1;
+    // In place of this process, so that a signal reaches the command.
+    process.execve('/usr/bin/env', ['env', program, ...args], env);
   }
 } catch (error) {
   console.error(`!! ${error.message}`);

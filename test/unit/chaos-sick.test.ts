@@ -31,11 +31,13 @@ it('Horcrux has no row that needs a patch', () => {
   expect([list('quorumsign').status, list('horcrux').status]).toEqual([0, 2]);
 });
 
-const LATE = { verdict: 'failed', doubled: [], refused: [] };
+const LATE = { verdict: 'failed', doubled: [], refused: [], cost: { atOnset: [1], later: [5], onHealing: [] } };
+const LOST = { ...LATE, name: 'lost', cost: { ...LATE.cost, later: Array(50).fill(5) } };
 it.each([
   ['shows its fault in a later run is exempt', [{ verdict: 'passed' }, LATE], 'exempt a known failure'],
   ['always passes fails', [{ verdict: 'passed' }], 'FAILED none of 6 runs'],
   ['signs twice fails', [{ ...LATE, name: 'doubled', doubled: ['height 3'] }], 'FAILED doubled'],
+  ['misses most blocks fails', [LOST], 'FAILED lost'],
   ['breaks off fails', [{ verdict: 'failed', name: 'broken', problem: 'no leader' }], 'FAILED broken'],
 ])('a known failure that %s', (_title, results, line) => {
   const module = new URL('../chaos/sick/known-failures.mjs', import.meta.url);

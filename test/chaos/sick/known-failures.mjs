@@ -6,11 +6,17 @@ import { count } from './table.mjs';
 
 /** Lost packets are drawn by chance, so a fault may not show in every run. */
 const RUNS_MAX = 6;
+/** The lossy leader lets its node go within about eight seconds. More misses are another fault. */
+const MISSES_MAX = 8;
 
 export const KNOWN_FAILURES = {
   'lossy-machine-serving': {
     fault: 'a leader that loses packets keeps its node for some seconds, which costs blocks',
-    shows: ({ verdict, doubled, refused }) => verdict === 'failed' && doubled?.length === 0 && refused.length === 0,
+    shows: ({ verdict, cost, doubled, refused }) =>
+      verdict === 'failed' &&
+      cost !== undefined &&
+      [...doubled, ...refused].length === 0 &&
+      [...cost.atOnset, ...cost.later, ...cost.onHealing].length <= MISSES_MAX,
   },
   'no-answers-follower': {
     fault: 'no status names a follower that answers no request',

@@ -11,4 +11,3 @@ export type {
   SeenPrecommit,
   WatchedChain,
 } from './chain-watch.js';
-export { RpcWatch } from './rpc-watch.js';
