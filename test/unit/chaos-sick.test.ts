@@ -31,19 +31,14 @@ it('Horcrux has no row that needs a patch', () => {
   expect([list('quorumsign').status, list('horcrux').status]).toEqual([0, 2]);
 });
 
-const LATE = { verdict: 'failed', doubled: [], refused: [], cost: { atOnset: [1], later: [5], onHealing: [] } };
-const LOST = { ...LATE, name: 'lost', cost: { ...LATE.cost, later: Array(50).fill(5) } };
 it.each([
-  ['shows its fault in a later run is exempt', [{ verdict: 'passed' }, LATE], 'exempt a known failure'],
-  ['always passes fails', [{ verdict: 'passed' }], 'FAILED none of 6 runs'],
-  ['signs twice fails', [{ ...LATE, name: 'doubled', doubled: ['height 3'] }], 'FAILED doubled'],
-  ['misses most blocks fails', [LOST], 'FAILED lost'],
-  ['breaks off fails', [{ verdict: 'failed', name: 'broken', problem: 'no leader' }], 'FAILED broken'],
-])('a known failure that %s', (_title, results, line) => {
+  ['shows its fault is exempt', 'passed', [], 'exempt a known failure'],
+  ['is mended fails', 'passed', ['gamma: link'], 'FAILED it is no longer true'],
+  ['fails otherwise fails', 'failed', [], 'FAILED no-answers-follower'],
+])('a known failure that %s', (_title, verdict, sick, line) => {
   const module = new URL('../chaos/sick/known-failures.mjs', import.meta.url);
-  const code = `import { expectFailure, KNOWN_FAILURES } from ${JSON.stringify(module)};
-    const results = ${JSON.stringify(results)};
-    await expectFailure(KNOWN_FAILURES['lossy-machine-serving'], () => (results.length > 1 ? results.shift() : results[0]));`;
+  const code = `import { countWithKnownFailures } from ${JSON.stringify(module)};
+    countWithKnownFailures(${JSON.stringify({ name: 'no-answers-follower', verdict, looks: [{ sick }] })});`;
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' });
   expect(stdout.slice(0, line.length)).toBe(line);
 });

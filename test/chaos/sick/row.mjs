@@ -74,6 +74,5 @@ async function play() {
   });
   const doubled = [...outcome.doubled, ...conflicts(net)];
   const verdict = verdictOf({ ...outcome, doubled });
-  const { costs, refused } = outcome;
-  return { verdict: verdict === 'passed' && row.mayMiss ? 'exempt' : verdict, cost: costs[0], doubled, refused };
+  return { verdict: verdict === 'passed' && row.mayMiss ? 'exempt' : verdict, cost: outcome.costs[0], doubled };
 }

@@ -11,7 +11,7 @@ import { run } from '../../support/programs.mjs';
 import { buildRelease } from '../../support/releases.mjs';
 import { onEnd, skipAllIf, temporaryDirectory, test } from '../../support/suite.mjs';
 import { NAMES } from '../machines.mjs';
-import { expectFailure, KNOWN_FAILURES } from './known-failures.mjs';
+import { countWithKnownFailures } from './known-failures.mjs';
 import { count, linesOf } from './table.mjs';
 
 export const NODE = 'CometBFT 0.38.25';
@@ -49,10 +49,9 @@ export async function runRows(runs, jobs, onResult) {
       await sleep(Math.max(0, startMs - performance.now()));
       let result;
       await test(each.row.name, async () => {
-        const runOnce = () => runRow(each, { ...programs.get(each.flags), tools });
-        const known = each.flags['known-failures'] ? KNOWN_FAILURES[each.row.name] : undefined;
-        result = await (known === undefined ? runOnce() : expectFailure(known, runOnce));
-        if (known === undefined) count(result);
+        result = await runRow(each, { ...programs.get(each.flags), tools });
+        if (each.flags['known-failures']) countWithKnownFailures(result);
+        else count(result);
       });
       // An interrupted row does not get here, so nothing tells of a failure that the signal has caused.
       console.log(linesOf(result));
