@@ -52,13 +52,7 @@ export class Cluster extends LocalCluster {
     for (const address of nodes) flags.push('--node', address);
     if (keyFile !== undefined) flags.push('--key', keyFile);
     await cluster.createHomes([...flags, ...more]);
-    for (const name of names) {
-      const file = join(cluster.home(name), 'quorumsign.yaml');
-      const config = readFileSync(file, 'utf8');
-      const limit = `heightJump: ${HEIGHT_JUMP},`;
-      if (!config.includes(limit)) throw new Error(`expected "${limit}" in ${file}`);
-      writeFileSync(file, config.replace(limit, `heightJump: ${heightJump},`));
-    }
+    cluster.configure(`heightJump: ${HEIGHT_JUMP},`, `heightJump: ${heightJump},`);
     return cluster;
   }
 
@@ -74,6 +68,26 @@ export class Cluster extends LocalCluster {
     const trace = this.isTraced ? ['--raft-trace', join(this.directory, `${name}.trace`)] : [];
     const args = super.startCommand(name).slice(1 + this.firstArgs.length);
     return [...(this.programs.get(name) ?? [this.program, ...this.firstArgs]), ...args, ...trace, ...this.startFlags];
+  }
+
+  /** The text of a cosigner's quorumsign.yaml. @param {string} name */
+  config(name) {
+    return readFileSync(join(this.home(name), 'quorumsign.yaml'), 'utf8');
+  }
+
+  /**
+   * Replaces text in each quorumsign.yaml; the pattern `/$/` appends. A pattern that is not there throws, because the
+   * test would otherwise go on without its setting.
+   *
+   * @param {string | RegExp} pattern @param {string | ((...found: string[]) => string)} replacement
+   */
+  configure(pattern, replacement, names = this.names) {
+    for (const name of names) {
+      const text = this.config(name);
+      const isThere = typeof pattern === 'string' ? text.includes(pattern) : text.search(pattern) >= 0;
+      if (!isThere) throw new Error(`expected ${pattern} in the quorumsign.yaml of ${name}`);
+      writeFileSync(join(this.home(name), 'quorumsign.yaml'), text.replace(pattern, replacement));
+    }
   }
 
   /** Commands and starts use this program from now on, as after an upgrade. @param {string} program */
@@ -104,19 +118,16 @@ export class Cluster extends LocalCluster {
     await this.must(first, 'keys', ...make, '--chain-id', chainId, '--plaintext-shares', '--out', out);
     const nodes = addresses.map((address) => `      - { address: "${address}" }\n`).join('');
     const entry = `  - chainId: ${chainId}\n    floor: "0"\n    limits: { heightJump: ${HEIGHT_JUMP_MAX} }\n    nodes:\n${nodes}`;
-    for (const name of this.names) {
+    for (const name of this.names)
       cpSync(join(out, name, 'shares'), join(this.home(name), 'shares'), { recursive: true });
-      const file = join(this.home(name), 'quorumsign.yaml');
-      writeFileSync(file, readFileSync(file, 'utf8').replace(/^(keys|raft):/m, `${entry}\n$1:`));
-    }
+    this.configure(/^(keys|raft):/m, `${entry}\n$1:`);
   }
 
   /** A home that was made elsewhere joins this cluster's homes. The cosigner is not started. */
   adopt(name, home) {
     renameSync(home, this.home(name));
-    const config = readFileSync(join(this.home(name), 'quorumsign.yaml'), 'utf8');
     this.names = [...this.names.filter((each) => each !== name), name];
-    this.httpPorts.set(name, Number(/^http: .*:(\d+)"/m.exec(config)[1]));
+    this.httpPorts.set(name, Number(/^http: .*:(\d+)"/m.exec(this.config(name))[1]));
   }
 
   /** The machine of a cosigner is gone, with everything on it. */

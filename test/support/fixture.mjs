@@ -14,30 +14,41 @@ process.once('exit', () => {
 });
 
 /**
- * A running cluster, and a validator with two sentries. At the end no vote may have been missed, refused
- * or doubled, and `contest` must have asked for a conflicting one.
+ * A running cluster, and the {@link testChain} that it signs for.
  *
- * @param options those of `Cluster.create`. `create`: makes the cluster in its place. `start: false`: the
- *   test starts the cosigners. `mayMiss`: the test causes missed or refused votes on purpose
+ * @param options those of `Cluster.create` and `testChain`. `create`: makes the cluster in its place.
+ *   `start: false`: the test starts the cosigners
  */
-export async function signingCluster({ create = Cluster.create, start = true, mayMiss = false, ...options }) {
+export async function signingCluster({ create = Cluster.create, start = true, ...options }) {
+  const chain = await testChain(options);
+  const cluster = stopAtEnd(await create({ ...options, nodes: chain.nodes }));
+  // The votes end before the cosigners do.
+  onEnd(chain.stop);
+  if (start) await cluster.startAll();
+  return { cluster, ...chain };
+}
+
+/**
+ * A validator whose sentries listen at `nodes`. At the end no vote may have been missed, refused or doubled,
+ * and `contest` must have asked for a conflicting one.
+ *
+ * @param options `mayMiss`: the test causes missed or refused votes on purpose
+ */
+export async function testChain({ chainId, sentries = 2, mayMiss = false }) {
   const checker = new ContestingChecker();
   // A vote that may be missed needs no excuse.
-  const validator = new Validator({
-    chainId: options.chainId,
-    checker,
-    ...(mayMiss && { isMachineBusy: () => false }),
-  });
+  const validator = new Validator({ chainId, checker, sentries, ...(mayMiss && { isMachineBusy: () => false }) });
   /** `height`: the last one that was asked for. */
   const chain = { height: 0n };
-  const cluster = stopAtEnd(await create({ ...options, nodes: await validator.start() }));
+  const nodes = await validator.start();
   let isVoting = false;
-  onEnd(async () => {
+  let stopped;
+  const stop = () => {
     isVoting = false;
-    await validator.stop();
-    judgeVotes(validator, checker, mayMiss);
-  });
-  if (start) await cluster.startAll();
+    stopped ??= validator.stop().then(() => judgeVotes(validator, checker, mayMiss));
+    return stopped;
+  };
+  onEnd(stop);
 
   const vote = async (heights = 1, steps = ['precommit']) => {
     for (let left = heights; left > 0; left--) {
@@ -57,7 +68,7 @@ export async function signingCluster({ create = Cluster.create, start = true, ma
     };
   };
   const contest = (fault) => checker.contest(validator.nodes, fault);
-  return { cluster, validator, checker, chain, vote, keepVoting, contest };
+  return { chainId, nodes, validator, checker, chain, vote, keepVoting, contest, stop };
 }
 
 /** @template {{ stop(): unknown }} T @param {T} running @returns {T} */
