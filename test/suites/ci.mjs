@@ -17,10 +17,19 @@ if (release) {
   Object.assign(process.env, { QUORUMSIGN_TEST_SEED: seed });
   console.log(`A release tries new cases in the property tests: QUORUMSIGN_TEST_SEED=${seed}`);
 }
-const results = await runSteps(steps, { maySkip, excusesLoad: !release, write: (text) => process.stdout.write(text) });
+const interruption = new AbortController();
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort());
+process.stdout.on('error', () => interruption.abort());
+const write = (text) => process.stdout.write(text);
+const { results, isGreen } = await runSteps(steps, {
+  maySkip,
+  excusesLoad: !release,
+  write,
+  signal: interruption.signal,
+});
 const hasPassed = ({ name }) => results.find((each) => each.name === name)?.verdict === 'passed';
 if (tiersHaveChanged && SUITES.filter(({ when }) => when === 'tiers').every(hasPassed)) recordTiers();
-process.exitCode = results.some(({ verdict }) => verdict === 'FAILED') ? 1 : 0;
+process.exitCode = isGreen ? 0 : 1;
 
 function readFlags() {
   const names = { type: 'string', multiple: true, default: [] };

@@ -1,11 +1,13 @@
 // Runs suites one after the other, and counts them. One that prints `!! SKIPPED` fails, unless the caller has named it.
 
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
 import { OVERLOADED } from '../support/excuse.mjs';
 
 const TAIL_LINES = 60;
+/** A harness has this long to take down what it has set up, such as mounts and namespaces. */
+const CLEAN_UP_SECONDS = 120;
 
 /** @returns {{ name: string, seconds: number, command: string }[]} the form of each suite that these flags choose */
 export function stepsOf(suites, { all = false, release = false, only = [], tiersHaveChanged = false }) {
@@ -27,40 +29,47 @@ export function stepsOf(suites, { all = false, release = false, only = [], tiers
  * @param {string[]} options.maySkip - suites that may leave out what this machine cannot run
  * @param {boolean} options.excusesLoad - any suite may leave votes unjudged that were late on an overloaded machine
  * @param {(text: string) => void} options.write
+ * @param {AbortSignal} options.signal - ends the running suite. It fails, and so does each one after it
  */
-export async function runSteps(steps, { maySkip, excusesLoad, write }) {
+export async function runSteps(steps, { maySkip, excusesLoad, write, signal }) {
   const results = [];
   for (const step of steps) {
+    if (signal.aborted) break;
     write(`\n== ${step.name}\n`);
     const isAllowed = (skip) => maySkip.includes(step.name) || (excusesLoad && skip.endsWith(OVERLOADED));
-    results.push(await runStep(step, { isAllowed, write }));
+    results.push(await runStep(step, { isAllowed, write, signal }));
     write(`-- ${summaryOf(results.at(-1))}\n`);
   }
   const having = (verdict) => results.filter((each) => each.verdict === verdict);
   const [passed, failed, skipped] = ['passed', 'FAILED', 'skipped'].map(having);
+  const open = [...failed, ...steps.slice(results.length)];
   const lastPage = [
     ...results.flatMap(({ name, skips }) => skips.map((line) => `${name}: ${line}`)),
-    ...failed.flatMap(({ name, status, tail }) =>
-      status === 0
+    ...failed.flatMap(({ name, hasOnlySkipped, tail }) =>
+      hasOnlySkipped
         ? ['', `!! FAILED ${name}, because it has skipped something. To leave that out, give --may-skip ${name}`]
         : ['', `!! FAILED ${name}, the end of its output:`, ...tail],
     ),
     '',
     ...results.map(summaryOf),
     '',
+    ...(open.length > 0
+      ? [`To run what has not passed, add: ${open.map(({ name }) => `--only ${name}`).join(' ')}`]
+      : []),
     `${results.reduce((sum, { seconds }) => sum + seconds, 0)} s in all`,
-    `${passed.length} passed, ${failed.length} failed${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`,
+    `${passed.length} passed, ${open.length} failed${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`,
   ];
   write(`${lastPage.join('\n')}\n`);
-  return results;
+  return { results, isGreen: open.length === 0 };
 }
 
-async function runStep({ name, seconds, command }, { isAllowed, write }) {
+async function runStep({ name, seconds, command }, { isAllowed, write, signal }) {
   const startMs = performance.now();
   // `timeout` ends the processes that the check has started, too.
-  const child = spawn('timeout', ['--kill-after=10', `${seconds}`, 'bash', '-c', `exec 2>&1; ${command}`], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const args = [`--kill-after=${CLEAN_UP_SECONDS}`, `${seconds}`, 'bash', '-c', `exec 2>&1; ${command}`];
+  const child = spawn('timeout', args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  // For that it makes a process group, which the terminal's Ctrl-C does not reach.
+  using _listener = addAbortListener(signal, () => child.kill());
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text) => {
     output += text;
@@ -70,12 +79,12 @@ async function runStep({ name, seconds, command }, { isAllowed, write }) {
   // With CI set, vitest begins what a test prints with colour codes, which would hide a skip.
   const lines = stripVTControlCharacters(output).split('\n');
   const skips = lines.filter((line) => line.startsWith('!! SKIPPED'));
-  const hasFailed = status !== 0 || !skips.every(isAllowed);
+  const hasFailed = status !== 0 || signal.aborted || !skips.every(isAllowed);
   const verdict = hasFailed ? 'FAILED' : skips.length > 0 ? 'skipped' : 'passed';
   return {
     name,
     verdict,
-    status,
+    hasOnlySkipped: status === 0 && !signal.aborted,
     skips,
     tail: lines.slice(-TAIL_LINES),
     seconds: Math.round((performance.now() - startMs) / 1000),

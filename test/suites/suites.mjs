@@ -55,14 +55,14 @@ export const SUITES = [
     name: 'kills',
     when: 'always',
     shows: 'real cosigners are killed under load',
-    short: [300, 'node test/processes/kill.mjs --seconds 15'],
+    short: [300, 'node test/processes/kill.mjs --seed 1 --seconds 15'],
   },
   {
     name: 'node-oldest',
     shows: 'tests and real cosigners under the oldest supported Node',
     short: [
       600,
-      `${OLDEST} npx vitest run ${NEAR_NODE.join(' ')} && ${OLDEST} node test/processes/kill.mjs --seconds 15`,
+      `${OLDEST} npx vitest run ${NEAR_NODE.join(' ')} && ${OLDEST} node test/processes/kill.mjs --seed 1 --seconds 15`,
     ],
     long: [2400, `${OLDEST} bash -c 'npm test && ${group('scenarios')} && node test/processes/all.mjs'`],
   },
@@ -125,7 +125,7 @@ export const SUITES = [
   {
     name: 'chaos',
     shows: 'faults beside a voting validator; late votes are allowed, because the machine may be busy',
-    short: [300, 'npm run chaos -- --rounds 1 --may-miss --only leader-killed --only all-killed'],
+    short: [300, 'npm run chaos -- --seed 1 --rounds 1 --may-miss --only leader-killed --only all-killed'],
     long: [900, 'npm run chaos -- --rounds 1 --may-miss'],
   },
   {

@@ -69,7 +69,9 @@ it('every harness is run by a suite or another harness, or is named as left out'
 });
 
 // macOS has no `timeout`.
-it.runIf(spawnSync('timeout', ['1', 'true']).status === 0).each([
+const hasTimeout = spawnSync('timeout', ['1', 'true']).status === 0;
+
+it.runIf(hasTimeout).each([
   ['passes', 'true', {}, '1 passed, 0 failed'],
   ['fails', 'false', { maySkip: ['fails'] }, '0 passed, 1 failed'],
   ['hangs', 'sleep 60', {}, '0 passed, 1 failed'],
@@ -84,6 +86,24 @@ it.runIf(spawnSync('timeout', ['1', 'true']).status === 0).each([
     output += text;
   };
   const step = { name, seconds: name === 'hangs' ? 0.1 : 60, command };
-  await runSteps([step], { maySkip: [], excusesLoad: true, ...options, write });
+  await runSteps([step], { maySkip: [], excusesLoad: true, ...options, write, signal: new AbortController().signal });
   expect(output.trimEnd().split('\n').at(-1)).toBe(last);
+});
+
+it.runIf(hasTimeout)('an interruption lets the running step clean up, and says how to go on', async () => {
+  const interruption = new AbortController();
+  let output = '';
+  const write = (text: string) => {
+    output += text;
+    if (text.includes('at work')) interruption.abort();
+  };
+  const commands = {
+    first: 'true',
+    second: 'trap "echo cleaned; exit 0" TERM; { echo at work; exec sleep 600; } & wait',
+    third: 'true',
+  };
+  const steps = Object.entries(commands).map(([name, command]) => ({ name, seconds: 600, command }));
+  const { isGreen } = await runSteps(steps, { maySkip: [], excusesLoad: true, write, signal: interruption.signal });
+  expect(isGreen).toBe(false);
+  expect(output).toMatch(/cleaned[\s\S]*add: --only second --only third\n.*\n1 passed, 2 failed\n$/);
 });
