@@ -5,9 +5,7 @@
 // TCP sends a lost packet again. So a loss is a pause, and what is held back arrives when the way
 // is free again, as after a partition.
 
-import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { join } from 'node:path';
 import { freePorts } from '../support/cluster.mjs';
 
 /** Time until TCP sends a lost packet again. */
@@ -31,14 +29,13 @@ export class Links {
     const { names } = cluster;
     const ports = await freePorts(names.length * (names.length - 1));
     for (const from of names) {
-      const file = join(cluster.home(from), 'quorumsign.yaml');
       const addresses = [];
       for (const to of names.filter((name) => name !== from)) {
         const port = ports.pop();
-        await links.#listen({ from, to, port, target: peerPort(cluster, to) });
+        await links.#listen({ from, to, port, target: cluster.peerPort(to) });
         addresses.push(`${to}: "127.0.0.1:${port}"`);
       }
-      writeFileSync(file, `${readFileSync(file, 'utf8').trimEnd()}\npeers: { ${addresses.join(', ')} }\n`);
+      cluster.configure(/$/, `peers: { ${addresses.join(', ')} }\n`, [from]);
     }
     return links;
   }
@@ -105,9 +102,4 @@ export class Links {
 
 function sleep(ms) {
   return ms > 0 ? new Promise((resolve) => setTimeout(resolve, ms)) : undefined;
-}
-
-function peerPort(cluster, name) {
-  const config = readFileSync(join(cluster.home(name), 'quorumsign.yaml'), 'utf8');
-  return Number(/^peer:.*?listen: "?127\.0\.0\.1:(\d+)/ms.exec(config)[1]);
 }

@@ -1,6 +1,6 @@
 // Cosigners on this machine as a target of chaos. Processes, certificates and disks are real.
 
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Cluster, freePorts, NODE_FLAGS } from '../support/cluster.mjs';
@@ -151,12 +151,10 @@ export class Machines {
     const clone = `${name}-clone`;
     const home = cluster.home(clone);
     cpSync(cluster.home(name), home, { recursive: true, filter: (path) => !path.endsWith('.sock') });
-    const file = join(home, 'quorumsign.yaml');
-    const ports = await freePorts(2);
-    const listen = (text, key, port) =>
-      text.replace(new RegExp(`^(${key}:.*?listen: "?127\\.0\\.0\\.1:)\\d+`, 'ms'), `$1${port}`);
-    writeFileSync(file, listen(listen(readFileSync(file, 'utf8'), 'peer', ports[0]), 'http', ports[1]));
-    cluster.httpPorts.set(clone, ports[1]);
+    const [peer, http] = await freePorts(2);
+    for (const [key, port] of Object.entries({ peer, http }))
+      cluster.configure(new RegExp(`^(${key}:.*?listen: "?127\\.0\\.0\\.1:)\\d+`, 'ms'), `$1${port}`, [clone]);
+    cluster.httpPorts.set(clone, http);
     // The others may refuse it, or not even dial it. So it need not become ready.
     const child = cluster.start(clone);
     await cluster.until(

@@ -1,5 +1,7 @@
 // Changes lines of the built program while it is loaded, for `test-build.mjs`.
 
+import { registerHooks } from 'node:module';
+
 /** By name: the end of a file's path, and what stands there instead of what. */
 export const PATCHES = {
   /** The share is another number, so it does not fit its holder's key. */
@@ -64,19 +66,18 @@ export const PATCHES = {
   ],
 };
 
-let wanted = [];
-
-export function initialize(names) {
-  wanted = names.map((name) => PATCHES[name]);
-}
-
-export async function load(url, context, next) {
-  const loaded = await next(url, context);
-  for (const [file, from, to] of wanted) {
-    if (!url.endsWith(file)) continue;
-    const source = Buffer.from(loaded.source).toString('utf8');
-    if (source.split(from).length !== 2) throw new Error(`expected "${from}" once in ${url}`);
-    loaded.source = source.replace(from, to);
-  }
-  return loaded;
+/** @param {string[]} names - of the patches for all that this process loads from now on */
+export function usePatches(names) {
+  registerHooks({
+    load(url, context, next) {
+      const loaded = next(url, context);
+      for (const [file, from, to] of names.map((name) => PATCHES[name])) {
+        if (!url.endsWith(file)) continue;
+        const source = String(loaded.source);
+        if (source.split(from).length !== 2) throw new Error(`expected "${from}" once in ${url}`);
+        loaded.source = source.replace(from, to);
+      }
+      return loaded;
+    },
+  });
 }

@@ -3,7 +3,7 @@
 // the control file.
 
 import fs from 'node:fs';
-import { register } from 'node:module';
+import { usePatches } from './patches.mjs';
 
 const [file] = process.argv.splice(2, 1);
 const LOOK_MS = 20;
@@ -61,5 +61,5 @@ globalThis.Date = /** @type {DateConstructor} */ (
 );
 
 Object.assign(globalThis, { isMute: () => control.isMute === true });
-if (control.patches !== undefined) register('./patches.mjs', import.meta.url, { data: control.patches });
+if (control.patches !== undefined) usePatches(control.patches);
 await import('../../packages/cli/dist/bin.js');

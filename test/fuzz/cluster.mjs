@@ -2,15 +2,14 @@
 // more chain for an honest node.
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster, freePorts, root } from '../support/cluster.mjs';
+import { Cluster, program } from '../support/cluster.mjs';
 
 export const CANARY = 'canary-1';
 /** A noise:// node's identity; the signers pin it. */
 export const NOISE_IDENTITY = Buffer.alloc(32, 77);
-const program = join(root, 'packages', 'cli', 'bin', 'quorumsign.js');
 
 /**
  * @param canary - the address of the honest node, dialled by all
@@ -30,8 +29,7 @@ function addChain(cluster, chainId, of) {
     const entries = (of[name] ?? []).map((each) => `      - ${each}\n`).join('');
     // Some cases are long silences, so these chains are declared slow.
     const chain = `  - chainId: ${chainId}\n    floor: "0"\n    silenceAfter: 1h\n    nodes:${entries === '' ? ' []' : `\n${entries}`}\n`;
-    const file = join(cluster.home(name), 'quorumsign.yaml');
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:/m, `${chain}keys:`));
+    cluster.configure(/^keys:/m, `${chain}keys:`, [name]);
   }
 }
 
@@ -62,8 +60,6 @@ export function createCertificates() {
     read: (...parts) => readFileSync(join(directory, ...parts)),
   };
 }
-
-export { freePorts };
 
 function quorumsign(...args) {
   must(spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' }));

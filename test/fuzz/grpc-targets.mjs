@@ -2,7 +2,8 @@
 // fuzzer is the client, and makes its HTTP/2 frames itself.
 
 import { rmSync } from 'node:fs';
-import { createCertificates, freePorts } from './cluster.mjs';
+import { freePorts } from '../support/cluster.mjs';
+import { createCertificates } from './cluster.mjs';
 import { Conversation } from './conversation.mjs';
 import { call, dataBytes, frame, grpcFrame, oddConnection, PREFACE, SETTINGS } from './http2.mjs';
 import { mutateBytes, mutateFields } from './mutate.mjs';

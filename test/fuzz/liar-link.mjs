@@ -9,7 +9,7 @@ import { grpcFrame } from './http2.mjs';
 import { Liar } from './lies.mjs';
 import { mutateBytes } from './mutate.mjs';
 import { mutateJson } from './mutate-json.mjs';
-import { EXCHANGE, helloFields, identityOf, packet, peerPort, VERSIONS } from './peer-target.mjs';
+import { EXCHANGE, helloFields, identityOf, packet, VERSIONS } from './peer-target.mjs';
 import { fieldsOf } from './schema.mjs';
 import { encode } from './wire.mjs';
 
@@ -32,7 +32,7 @@ export async function lieTo(target, cluster, name, { bootId, goesOn, aboutEpochs
   const identity = { ...identityOf(cluster, LIAR), checkServerIdentity: () => undefined };
   const memory = { liar: new Liar(CHAIN), pool: [], answeredIn: new Set(), aboutEpochs, harm };
   for (let count = 0; goesOn(); count++) {
-    const session = connect(`https://127.0.0.1:${peerPort(cluster, name)}`, identity);
+    const session = connect(`https://127.0.0.1:${cluster.peerPort(name)}`, identity);
     session.on('error', () => {});
     const headers = { ':method': 'POST', ':path': EXCHANGE, 'content-type': 'application/grpc+proto', te: 'trailers' };
     const version = VERSIONS[count % VERSIONS.length];

@@ -48,21 +48,13 @@ export function identityOf(cluster, name) {
   return { cert: read('cert.pem'), key: read('key.pem'), ca: read('ca.pem') };
 }
 
-export function peerPort(cluster, name) {
-  return Number(
-    /^peer: \{ listen: "[^"]+:(\d+)"/m.exec(readFileSync(join(cluster.home(name), 'quorumsign.yaml'), 'utf8'))[1],
-  );
-}
-
 export async function runPeer(target, { certificates }, cluster, goesOn) {
   const hello = await captureClientHello();
   await Promise.all(
     cluster.names.map(async (name, at) => {
-      const port = peerPort(cluster, name);
+      const port = cluster.peerPort(name);
       const other = cluster.names[at === 0 ? 1 : 0];
-      const clusterName = /^cluster: "([^"]+)"/m.exec(
-        readFileSync(join(cluster.home(name), 'quorumsign.yaml'), 'utf8'),
-      )[1];
+      const clusterName = /^cluster: "([^"]+)"/m.exec(cluster.config(name))[1];
       const lane = { target, port, hello, certificates, member: identityOf(cluster, other), other, clusterName };
       while (goesOn()) await oneCase(lane);
     }),

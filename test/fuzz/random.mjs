@@ -2,22 +2,14 @@
 // matter what ran before or at the same time.
 
 import { createHash } from 'node:crypto';
+import { prng } from '../support/prng.mjs';
 
 export class Random {
-  #state;
+  #next;
 
   /** @param labels - seed, target, case number: whatever makes this one different from others */
   constructor(...labels) {
-    this.#state = createHash('sha256').update(labels.join('/')).digest().readUInt32LE(0);
-  }
-
-  /** Mulberry32. */
-  #next() {
-    this.#state = (this.#state + 0x6d2b79f5) >>> 0;
-    let t = this.#state;
-    t = Math.imul(t ^ (t >>> 15), t | 1);
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61);
-    return ((t ^ (t >>> 14)) >>> 0) / 2 ** 32;
+    this.#next = prng(createHash('sha256').update(labels.join('/')).digest().readUInt32LE(0));
   }
 
   /** A whole number from 0, below `bound`. */

@@ -75,6 +75,11 @@ export class Cluster extends LocalCluster {
     return readFileSync(join(this.home(name), 'quorumsign.yaml'), 'utf8');
   }
 
+  /** Where a cosigner listens for the others. @param {string} name */
+  peerPort(name) {
+    return Number(/^peer:.*?listen: "?127\.0\.0\.1:(\d+)/ms.exec(this.config(name))[1]);
+  }
+
   /**
    * Replaces text in each quorumsign.yaml; the pattern `/$/` appends. A pattern that is not there throws, because the
    * test would otherwise go on without its setting.

@@ -15,8 +15,8 @@ function transform(code, file) {
 /** For the sources, which Vite loads. */
 export const smallSegments = { name: 'small-segments', enforce: 'pre', transform };
 
-/** For the compiler's output, which Node loads: this file is also a hook for `module.register`. */
-export async function load(url, context, nextLoad) {
-  const loaded = await nextLoad(url, context);
+/** For the compiler's output, which Node loads. */
+export function load(url, context, nextLoad) {
+  const loaded = nextLoad(url, context);
   return LIMITS.test(url) ? { ...loaded, source: transform(String(loaded.source), url) } : loaded;
 }
