@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { isolated, noIsolation } from '../interop/isolated.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { root } from '../support/cluster.mjs';
-import { fail, pass, refuse, skip, suite } from '../support/suite.mjs';
+import { pass, refuse, skip, suite, test } from '../support/suite.mjs';
 import { withNodesProgram } from './nodes.mjs';
 import { installReference } from './other-signers.mjs';
 import { writeReport } from './report.mjs';
@@ -42,7 +42,8 @@ if (flags.report && flags.only.length > 0) refuse('--report needs all rows: leav
 await withNodesProgram('the benchmark', async (program) => {
   const horcrux = names.some((name) => MEASUREMENTS[name].hasHorcrux) ? findHorcrux() : undefined;
   const rows = [];
-  for (const name of names) rows.push(...(await measure(name, { program, horcrux, quick: flags.quick })));
+  const options = { program, horcrux, quick: flags.quick };
+  for (const name of names) await test(name, async () => rows.push(...(await measure(name, options))));
   const table = markdown([['', 'Quorumsign', 'bare', 'one key', 'Horcrux', 'goal', ''], ...rows.map(cellsOf)]);
   console.log(`\n${table}`);
   mkdirSync(join(root, 'bench-results'), { recursive: true });
@@ -58,22 +59,16 @@ function findHorcrux() {
   return program;
 }
 
-/** @returns {Promise<import('./rows/cells.mjs').Row[]>} none if it fails: the others are still made */
+/** @returns {Promise<import('./rows/cells.mjs').Row[]>} */
 async function measure(name, options) {
   const { file, run, hasHorcrux, prepare } = MEASUREMENTS[name];
   const module = new URL(`rows/${file}.mjs`, import.meta.url).href;
-  const startMs = performance.now();
-  try {
-    prepare?.();
-    const isIsolated = hasHorcrux && options.horcrux !== undefined;
-    const rows = await (isIsolated ? isolated(module, run, options) : (await import(module))[run](options));
-    pass(`${name}, in ${((performance.now() - startMs) / 1000).toFixed(0)} s`);
-    for (const row of rows) console.log(`  ${cellsOf(row).filter(Boolean).join(' | ')}`);
-    return rows.map((row) => ({ ...row, measurement: name }));
-  } catch (error) {
-    fail(name, error);
-    return [];
-  }
+  prepare?.();
+  const isIsolated = hasHorcrux && options.horcrux !== undefined;
+  const rows = await (isIsolated ? isolated(module, run, options) : (await import(module))[run](options));
+  for (const row of rows) console.log(`  ${cellsOf(row).filter(Boolean).join(' | ')}`);
+  pass('it was measured');
+  return rows.map((row) => ({ ...row, measurement: name }));
 }
 
 function cellsOf({ what, ours, bare = '', oneKey = '', horcrux = '', goal = '', isMet = undefined }) {

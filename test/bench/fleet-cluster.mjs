@@ -2,14 +2,14 @@
 // dealt in this process, because a command for each would take minutes.
 
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { dealKey, loadConfig, readCurrentEpoch } from '@quorumsign/home';
 import { shareSetFolder, writeShare } from '@quorumsign/home/keystore';
 import { Cluster, HEIGHT_JUMP_MAX, program, sleep } from '../support/cluster.mjs';
 
 export const NAMES = ['alpha', 'beta', 'gamma'];
+export const THREE_OF_FIVE = { names: [...NAMES, 'delta', 'epsilon'], threshold: 3 };
 const TRANSFERS_MAX = 20;
 const TRANSFER_MS = 250;
 
@@ -22,10 +22,10 @@ export function spread(chain, node = 0, names = NAMES) {
  * Makes the homes, and starts nothing.
  *
  * @param {(import('./nodes.mjs').Chain & { settings?: object })[]} chains `settings`: more of its entry
- * @param options `dialledBy`: as `spread`
+ * @param options those of `Cluster.create`; `dialledBy`: as `spread`
  */
-export async function createFleet(chains, { names = NAMES, threshold = 2, dialledBy = spread } = {}) {
-  const cluster = await Cluster.create({ chainId: chains[0].chainId, names, threshold });
+export async function createFleet(chains, { names = NAMES, dialledBy = spread, ...options } = {}) {
+  const cluster = await Cluster.create({ chainId: chains[0].chainId, names, ...options });
   try {
     await dealKeys(cluster, chains.slice(1));
     for (const name of names) {
@@ -35,9 +35,7 @@ export async function createFleet(chains, { names = NAMES, threshold = 2, dialle
         const floor = at === 0 ? undefined : '0';
         return `  - ${JSON.stringify({ chainId, floor, limits: { heightJump: HEIGHT_JUMP_MAX }, nodes, ...settings })}\n`;
       });
-      const file = join(cluster.home(name), 'quorumsign.yaml');
-      const config = readFileSync(file, 'utf8').replace(/^chains:\n(?: .*\n)+/m, () => `chains:\n${entries.join('')}`);
-      writeFileSync(file, config);
+      cluster.configure(/^chains:\n(?: .*\n)+/m, () => `chains:\n${entries.join('')}`, [name]);
     }
   } catch (error) {
     cluster.destroy();
@@ -69,13 +67,6 @@ export function launched(...moduleAndArguments) {
     .match(/(?<=^':' \/\/; ).*/gm)
     .join('\n');
   return ['sh', '-c', shell, ...moduleAndArguments];
-}
-
-/** @returns the command of a cosigner that writes DIRECTORY/NAME.KIND when it stops */
-export function profiledInto(directory, kind) {
-  mkdirSync(directory, { recursive: true });
-  const build = fileURLToPath(new URL('profiled-build.mjs', import.meta.url));
-  return (name) => launched(build, resolve(directory, `${name}.${kind}`));
 }
 
 /** Gives this cosigner the leadership. The cluster also moves it by itself, even while the command starts. */

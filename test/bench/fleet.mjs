@@ -4,18 +4,16 @@
 //   --chains N --seconds S   of the measurement
 //   --block-ms MS            from one block to the next
 //   --warm-seconds S         the same load before the measurement
-//   --apart-ms MS            a round trip between two cosigners
-//   --nodes spread|leader    which cosigners the nodes are at
 //   --profile DIR            each cosigner writes a V8 CPU profile of the measurement there
 //   --allocations            a profile of its allocations instead
-//   --keep DIR               the homes and logs are copied there
 
 import { once } from 'node:events';
-import { cpSync, lstatSync } from 'node:fs';
-import { number, oneOf, pass, suite, whole } from '../support/suite.mjs';
-import { lead, NAMES, profiledInto, spread } from './fleet-cluster.mjs';
+import { mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { number, pass, suite, whole } from '../support/suite.mjs';
+import { launched, NAMES, spread } from './fleet-cluster.mjs';
 import { summary, votesOf, withNodesProgram } from './nodes.mjs';
-import { withRig } from './rig.mjs';
+import { Rig } from './rig.mjs';
 import { residentMiB } from './usage.mjs';
 
 /** A large profile takes long to write. */
@@ -29,57 +27,45 @@ const { flags } = suite({
     seconds: number('a number above 0', (value) => value > 0, 20),
     'block-ms': time(1000),
     'warm-seconds': time(0),
-    'apart-ms': time(0),
-    nodes: oneOf(['spread', 'leader'], 'spread'),
     profile: undefined,
     allocations: false,
-    keep: undefined,
   },
 });
-const { chains: count, seconds, 'block-ms': blockMs, 'warm-seconds': warmSeconds, 'apart-ms': apartMs } = flags;
-const dialledBy = flags.nodes === 'spread' ? spread : () => NAMES[0];
+const { seconds, 'block-ms': blockMs, 'warm-seconds': warmSeconds } = flags;
 
-await withNodesProgram('the fleet', (program) => withRig(program, run));
-
-async function run(rig) {
-  const chains = await rig.nodes.listen(count);
-  const { cluster, readyMs } = await rig.startCluster(chains, {
-    dialledBy,
-    apartMs,
-    commandOf: flags.profile && profiledInto(flags.profile, flags.allocations ? 'heapprofile' : 'cpuprofile'),
+await withNodesProgram('the fleet', async (program) => {
+  await using rig = new Rig(program);
+  const { cluster, chains, processes, readyMs } = await rig.serve(flags.chains, {
+    commandOf: flags.profile && profiled,
   });
-  if (flags.nodes === 'leader') await lead(cluster, NAMES[0]);
-  console.log(
-    `${count} chains, blocks of ${blockMs} ms, ${seconds} s; ready ${(readyMs / 1000).toFixed(1)} s after the start`,
-  );
+  console.log(`${chains.length} chains, blocks of ${blockMs} ms, ready after ${(readyMs / 1000).toFixed(1)} s`);
   const loads = votesOf(chains, blockMs);
   if (warmSeconds > 0) await rig.run(loads, warmSeconds);
-  const children = [...cluster.processes.values()];
-  if (flags.profile) for (const child of children) child.kill('SIGUSR2');
-  await measure(rig, cluster, loads);
-  const ended = children.map((child) => once(child, 'exit', { signal: AbortSignal.timeout(STOP_MS_MAX) }));
-  for (const child of children) child.kill('SIGTERM');
+  if (flags.profile) for (const child of processes) child.kill('SIGUSR2');
+  const leader = await cluster.untilLeader();
+  print(await rig.run(loads, seconds, processes), processes.map(residentMiB));
+  console.log(`the leader: ${leader} at first, and ${(await cluster.leader()) ?? 'none'} at the end`);
+  const ended = processes.map((child) => once(child, 'exit', { signal: AbortSignal.timeout(STOP_MS_MAX) }));
+  for (const child of processes) child.kill('SIGTERM');
   await Promise.all(ended);
-  if (flags.keep !== undefined)
-    cpSync(cluster.directory, flags.keep, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
   pass('the fleet was measured');
+});
+
+/** The command of a cosigner that writes its profile when it stops. */
+function profiled(name) {
+  mkdirSync(flags.profile, { recursive: true });
+  const file = resolve(flags.profile, `${name}.${flags.allocations ? 'heapprofile' : 'cpuprofile'}`);
+  return launched(join(import.meta.dirname, 'profiled-build.mjs'), file);
 }
 
-async function measure(rig, cluster, loads) {
-  const leader = await cluster.untilLeader();
-  const children = NAMES.map((name) => cluster.processes.get(name));
-  const { samples, used } = await rig.run(loads, seconds, children);
-  const resident = children.map(residentMiB);
-  const lastLeader = await cluster.leader();
+function print({ samples, used }, resident) {
   const all = summary(samples);
   const line = ({ p50, p99, missed, due }, cpu) =>
     `p50 ${p50.toFixed(1)} ms, p99 ${p99.toFixed(1)} ms, missed ${missed} of ${due}, CPU ${(cpu / all.signed).toFixed(2)} ms a vote`;
   const cpu = used.reduce((sum, each) => sum + each);
-  console.log(`all             ${line(all, cpu)}, ${((all.due - all.missed) / seconds).toFixed(0)} votes a second`);
+  console.log(`all    ${line(all, cpu)}, ${((all.due - all.missed) / seconds).toFixed(0)} votes a second`);
   for (const [at, name] of NAMES.entries()) {
-    const own = summary(samples.filter(({ chain }) => dialledBy(chain) === name));
-    const label = name === leader ? `${name} (leader)` : name;
-    console.log(`${label.padEnd(15)} ${line(own, used[at])}, RSS ${resident[at].toFixed(0)} MiB`);
+    const own = summary(samples.filter(({ chain }) => spread(chain) === name));
+    console.log(`${name.padEnd(6)} ${line(own, used[at])}, RSS ${resident[at].toFixed(0)} MiB`);
   }
-  if (lastLeader !== leader) console.log(`the leader at the end: ${lastLeader ?? 'none'}`);
 }

@@ -1,8 +1,8 @@
-// What the history costs one cosigner of three: CPU and bytes for a vote, and the time of a search.
+// How much a day of votes adds to the history of one cosigner of three.
 // Votes with random hashes and signatures go through the real observer, metrics and writer.
 //
 //   --chains N    of the cluster. This cosigner gets the votes of a third, at 1 s blocks
-//   --blocks N    at once; and then 10 at their real pace, for the CPU of the writes
+//   --blocks N    that are written
 
 import { randomBytes } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
@@ -10,17 +10,17 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger, systemClock } from '@quorumsign/base';
 import { createMetrics } from '@quorumsign/daemon/status';
-import { findHeight, HistoryWriter, verifyHistory } from '@quorumsign/home/history';
+import { HistoryWriter, verifyHistory } from '@quorumsign/home/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { createObserver } from '../../packages/daemon/dist/history/observer.js';
-import { Recent } from '../../packages/daemon/dist/history/recent.js';
 import { checkNone, suite, temporaryDirectory, whole } from '../support/suite.mjs';
 
-const PACED_BLOCKS = 10;
+/** After so many votes the writer gets time to flush. */
+const VOTES_AT_ONCE = 500;
 const BLOCKS_A_DAY = 86_400;
 const FIRST_HEIGHT = 20_000_000;
 const { flags } = suite({ parts: ['the history'], flags: { chains: whole(1, 256), blocks: whole(1, 300) } });
-const [count, blocks] = [Math.ceil(flags.chains / 3), flags.blocks];
+const count = Math.ceil(flags.chains / 3);
 
 const directory = temporaryDirectory('history');
 const chains = Array.from({ length: count }, (_, at) => ({
@@ -34,42 +34,19 @@ const writer = new HistoryWriter(
   { directory, bytesMax: 1e12, packs: true },
   { clock: systemClock, date, logger: silentLogger },
 );
-const recent = new Recent();
-const add = (event) => {
-  writer.add(event);
-  recent.add(event, date());
-};
 const nothing = () => {};
-const observer = createObserver(createMetrics(), { add }, { asked: nothing }, { signed: nothing, failed: nothing });
+const observer = createObserver(createMetrics(), writer, { asked: nothing }, { signed: nothing, failed: nothing });
 
-const atOnce = await play(FIRST_HEIGHT, blocks, (at) => (at % 500 === 0 ? sleep(110) : undefined));
-const pause = () => sleep(500 / count);
-const paced = await play(FIRST_HEIGHT + blocks, PACED_BLOCKS, pause);
-const idle = await play(FIRST_HEIGHT, PACED_BLOCKS, pause, nothing);
+const votes = Array.from({ length: flags.blocks }, (_, at) => votesAt(FIRST_HEIGHT + at, nowMs + 1000 * at)).flat();
+for (const [at, vote] of votes.entries()) {
+  nowMs += 500 / count;
+  observer.signed(vote);
+  if (at % VOTES_AT_ONCE === 0) await sleep(110);
+}
 await writer.close();
-console.log(
-  `CPU for a vote: ${(paced - idle).toFixed(0)} µs at its pace; ${atOnce.toFixed(0)} µs at once, with packing`,
-);
 printSizes();
-const beganMs = performance.now();
-const wanted = { chain: chains.at(-1).chainId, height: BigInt(FIRST_HEIGHT + 5), span: undefined };
-const found = await findHeight(directory, wanted);
-console.log(`an old height: ${found.length} entries in ${(performance.now() - beganMs).toFixed(0)} ms`);
 const { entries, problems } = await verifyHistory(directory);
 checkNone(`the ${entries} entries are whole`, problems);
-
-/** @returns CPU for a vote, in µs */
-async function play(from, heights, pause, signed = observer.signed) {
-  const votes = Array.from({ length: heights }, (_, at) => votesAt(from + at, nowMs + 1000 * at)).flat();
-  const before = process.cpuUsage();
-  for (const [at, vote] of votes.entries()) {
-    nowMs += 500 / count;
-    signed(vote);
-    await pause(at);
-  }
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / votes.length;
-}
 
 function votesAt(height, atMs) {
   const blockIds = chains.map(() => ({ hash: randomBytes(32), partSetTotal: 1, partSetHash: randomBytes(32) }));

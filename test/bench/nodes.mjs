@@ -4,7 +4,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { percentile } from '../support/checker.mjs';
 import { skip, temporaryDirectory } from '../support/suite.mjs';
 
@@ -38,7 +37,7 @@ export const EXTENSION_BYTES = 256;
 /** Builds the program for `work`. Without Go it says that `what` is skipped. */
 export async function withNodesProgram(what, work) {
   const program = join(temporaryDirectory('bench'), 'fleet');
-  const cwd = fileURLToPath(new URL('client', import.meta.url));
+  const cwd = join(import.meta.dirname, 'client');
   const made = spawnSync('go', ['build', '-mod=readonly', '-o', program, './fleet'], { cwd, encoding: 'utf8' });
   if (made.status === 0) await work(program);
   else if (/** @type {NodeJS.ErrnoException} */ (made.error)?.code === 'ENOENT') skip(what, 'no go on this machine');
@@ -50,6 +49,11 @@ export function votesOf(chains, blockMs, more = {}) {
   return chains.map(({ number }) => {
     return { chain: number, asks: 'votes', blockMs, phaseMs: Math.random() * blockMs, bytes: EXTENSION_BYTES, ...more };
   });
+}
+
+/** @returns {Load[]} */
+export function prevotesOf(chains, blockMs) {
+  return chains.map(({ number }) => ({ chain: number, asks: 'prevotes', blockMs, phaseMs: 0 }));
 }
 
 /** @param {Load[]} loads */

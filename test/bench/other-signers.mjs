@@ -1,15 +1,16 @@
-// The signers that are measured beside a cluster. Each function starts processes that dial the
-// nodes, and the caller ends them.
+// The signers that are measured beside a cluster, for `Rig.serveBy`. Each gets a new directory and chains, and returns
+// processes that dial their nodes.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { createClusterAuthority, issueCosignerCertificate } from '@quorumsign/net/pki';
 import { install } from '../support/chain/nodes.mjs';
 import { freePorts } from '../support/cluster.mjs';
 import { CHAIN, runnableHomes } from '../support/horcrux.mjs';
 import { launched } from './fleet-cluster.mjs';
+
+const nodeArguments = (chains) => chains.map(({ chainId, addresses }) => `${chainId}=${addresses[0]}`);
 
 /** Call it before a network namespace is entered, where nothing can be downloaded. */
 export function installReference() {
@@ -21,35 +22,29 @@ export function installReference() {
 }
 
 /** The signer that comes with CometBFT: one process with the whole key of one chain. */
-export function startReference(home, chainId, address) {
+export function startReference(home, [{ chainId, addresses }]) {
   const [node, signer] = installReference();
   spawnSync(node, ['init', '--home', home]);
   const files = ['-priv-key', 'config/priv_validator_key.json', '-priv-state', 'data/priv_validator_state.json'];
-  return spawn(signer, ['-addr', address, '-chain-id', chainId, ...files], { cwd: home, stdio: 'ignore' });
+  return [spawn(signer, ['-addr', addresses[0], '-chain-id', chainId, ...files], { cwd: home, stdio: 'ignore' })];
 }
 
 /** The same code for many chains in one process: `client/fleet/signer.go`. */
 export function startOneKey(program, home, chains) {
-  const nodes = chains.map(({ chainId, addresses }) => `${chainId}=${addresses[0]}`);
-  return spawn(program, ['sign', home, ...nodes], { stdio: ['pipe', 'ignore', 'inherit'] });
+  return [spawn(program, ['sign', home, ...nodeArguments(chains)], { stdio: ['pipe', 'ignore', 'inherit'] })];
 }
 
 /** The two processes of `bare.mjs`, with the options of Node that a cosigner has. */
 export async function startBare(directory, chains, commandOf = (_role, main) => launched(main)) {
   const issued = { cluster: 'bare', now: new Date() };
   const authority = await createClusterAuthority(issued);
-  const { certificatePem: cert, keyPem: key } = await issueCosignerCertificate({
-    ...issued,
-    authority,
-    cosigner: 'bare',
-    days: 1,
-  });
-  for (const [name, pem] of Object.entries({ ca: authority.certificatePem, cert, key }))
+  const own = await issueCosignerCertificate({ ...issued, authority, cosigner: 'bare', days: 1 });
+  for (const [name, pem] of Object.entries({ ca: authority.certificatePem, cert: own.certificatePem, key: own.keyPem }))
     writeFileSync(join(directory, `${name}.pem`), pem);
   const [port] = await freePorts(1);
-  const nodes = chains.map(({ chainId, addresses }) => `${chainId}=${addresses[0]}`);
+  const nodes = nodeArguments(chains);
   return ['signer', 'leader'].map((role) => {
-    const [file, ...args] = commandOf(role, fileURLToPath(new URL('bare.mjs', import.meta.url)));
+    const [file, ...args] = commandOf(role, join(import.meta.dirname, 'bare.mjs'));
     return spawn(file, [...args, role, directory, `${port}`, ...nodes], { stdio: ['ignore', 'ignore', 'inherit'] });
   });
 }

@@ -11,10 +11,10 @@ const COMMAND_MIB = 360;
 
 /** @param {import('./rows/cells.mjs').Row[]} rows */
 export function writeReport(rows, isQuick) {
-  const sizes = rows.flatMap(({ size }) => size ?? []);
-  const counts = rows.filter(({ isCount }) => isCount);
-  const [relayed, starts] = ['relay', 'starts'].map((name) => rows.filter(({ measurement }) => measurement === name));
-  const timed = rows.filter((row) => row.size === undefined && ![...counts, ...relayed, ...starts].includes(row));
+  const ownTables = ['sizing', 'counts', 'relay', 'starts'];
+  const { sizing, counts, relay, starts, timed } = Object.groupBy(rows, ({ measurement }) =>
+    ownTables.includes(measurement) ? measurement : 'timed',
+  );
   const hasPeer = ({ bare, oneKey, horcrux }) => (bare ?? oneKey ?? horcrux) !== undefined;
   const table = (heads, some) =>
     markdown([
@@ -27,7 +27,7 @@ export function writeReport(rows, isQuick) {
   writeFigures({
     sizing: markdown([
       ['chains', 'block, s', 'CPUs used', 'MiB used', 'missed votes', 'give it'],
-      ...sizes.map(sizeCells),
+      ...sizing.map(({ size }) => sizeCells(size)),
     ]),
     signers: table(['Quorumsign', 'bare', 'one key', 'Horcrux'], timed.filter(hasPeer)),
     // The manual is of today's product, so it leaves the older release's figures out.
@@ -36,7 +36,7 @@ export function writeReport(rows, isQuick) {
       starts.map((row) => row.alone ?? row),
     ),
     overload: table(['Quorumsign'], alone),
-    relay: table(['Quorumsign'], relayed),
+    relay: table(['Quorumsign'], relay),
     work: table(['Quorumsign', 'bare'], counts),
     speed: `Measured ${isQuick ? '**with `--quick`** ' : ''}at ${provenance()}.`,
   });

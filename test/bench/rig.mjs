@@ -9,28 +9,22 @@ import { createFleet } from './fleet-cluster.mjs';
 import { commonReasons, Nodes, summary } from './nodes.mjs';
 import { cpuMs, mainThreadMs } from './usage.mjs';
 
-/**
- * @template T
- * @param {string} program see `withNodesProgram`
- * @param {(rig: Rig) => Promise<T>} work
- */
 export async function withRig(program, work) {
-  const rig = new Rig(program);
-  let ended;
-  const end = () => (ended ??= rig.end());
-  // After a signal, `work` may never return.
-  onEnd(end);
-  return Promise.resolve(rig).then(work).finally(end);
+  await using rig = new Rig(program);
+  return await work(rig);
 }
 
-class Rig {
+export class Rig {
   #directory = mkdtempSync(join(tmpdir(), 'quorumsign-bench-'));
-  #children = [];
-  #clusters = [];
-  #links = [];
+  #started = new AsyncDisposableStack();
+  #ended;
 
+  /** @param {string} program see `withNodesProgram` */
   constructor(program) {
+    this.#started.defer(() => rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 }));
     this.nodes = new Nodes(program);
+    // After a signal, the measurement may never return.
+    onEnd(() => this[Symbol.asyncDispose]());
   }
 
   /**
@@ -38,29 +32,38 @@ class Rig {
    *
    * @param options those of `createFleet`; `apartMs`: a round trip between two cosigners; `commandOf`:
    *   how the cosigner of a name is run
-   * @returns the cluster, and the time from its start until all cosigners were ready
+   * @returns `readyMs`: the time from the start until all cosigners were ready
    */
   async startCluster(chains, { apartMs = 0, commandOf = undefined, ...options } = {}) {
-    const cluster = await createFleet(chains, options);
-    this.#clusters.push(cluster);
-    if (apartMs > 0)
-      this.#links.push(Object.assign(await Links.between(cluster, Math.random), { delayMs: apartMs / 2 }));
+    const cluster = this.#started.adopt(await createFleet(chains, options), (made) => made.stop());
+    if (apartMs > 0) {
+      const links = this.#started.adopt(await Links.between(cluster, Math.random), (made) => made.stop());
+      links.delayMs = apartMs / 2;
+    }
     if (commandOf !== undefined) for (const name of cluster.names) cluster.programs.set(name, commandOf(name));
     const startMs = performance.now();
     await cluster.startAll();
     const readyMs = performance.now() - startMs;
     await this.nodes.connect();
-    return { cluster, readyMs };
+    return { cluster, chains, processes: [...cluster.processes.values()], readyMs };
+  }
+
+  /** The same for so many new chains. */
+  async serve(count, options = {}) {
+    return this.startCluster(await this.nodes.listen(count), options);
+  }
+
+  /** The same with another signer. @param start a function of `other-signers.mjs` */
+  async serveBy(start, count) {
+    const chains = await this.nodes.listen(count);
+    const processes = await start(this.newDirectory(), chains);
+    for (const child of processes) this.#started.defer(() => child.kill('SIGKILL'));
+    await this.nodes.connect();
+    return { chains, processes };
   }
 
   newDirectory() {
     return mkdtempSync(join(this.#directory, 'home-'));
-  }
-
-  /** These processes are killed at the end. */
-  adopt(...children) {
-    this.#children.push(...children);
-    return children;
   }
 
   /**
@@ -81,12 +84,10 @@ class Rig {
     return { samples, used, busiest };
   }
 
-  async end() {
+  [Symbol.asyncDispose]() {
     this.nodes.end();
-    for (const child of this.#children) child.kill('SIGKILL');
-    for (const cluster of this.#clusters) await cluster.stop();
-    for (const links of this.#links) await links.stop();
-    rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 });
+    this.#ended ??= this.#started.disposeAsync();
+    return this.#ended;
   }
 }
 

@@ -13,7 +13,6 @@
  * @property {string} [oneKey]
  * @property {string} [horcrux]
  * @property {object} [size] a line of the sizing table
- * @property {boolean} [isCount] of work, and not of time
  * @property {string} [goal]
  * @property {boolean} [isMet] absent if the goal could not be judged
  */
@@ -32,6 +31,7 @@ export function times({ p50, p99, missed }) {
   return `${fixed(p50)}/${fixed(p99)}${missed > 0 ? ` (${missed} missed)` : ''}`;
 }
 
-export function missedAndP99({ missed, due, p99 }) {
-  return `${missed} of ${due}, ${fixed(p99)}`;
+/** @returns {Row} whose goal is that no vote is missed. @param found a `summary` */
+export function noneMissed(what, { missed, due, p99 }) {
+  return { what, ours: `${missed} of ${due}, ${fixed(p99)}`, goal: '0 missed', isMet: missed === 0 };
 }

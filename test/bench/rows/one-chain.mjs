@@ -3,9 +3,9 @@
 
 import { sleep } from '../../support/cluster.mjs';
 import { lead, NAMES } from '../fleet-cluster.mjs';
-import { summary, votesOf } from '../nodes.mjs';
+import { prevotesOf, summary, votesOf } from '../nodes.mjs';
 import { startBare, startHorcrux, startReference } from '../other-signers.mjs';
-import { figures, withRig } from '../rig.mjs';
+import { figures, Rig } from '../rig.mjs';
 import { BLOCK_MS, fixed, times } from './cells.mjs';
 
 const PACE_MS = 25;
@@ -14,62 +14,46 @@ const TURN_SECONDS = 2;
 const HORCRUX_START_MS = 4000;
 
 /** @param {import('./cells.mjs').Options} options */
-export function oneChain({ program, horcrux, quick }) {
-  return withRig(program, async (rig) => {
-    const chains = await rig.nodes.listen(1);
-    const { cluster } = await rig.startCluster(chains);
-    await lead(cluster, NAMES[0]);
-    const [single] = await rig.nodes.listen(1);
-    rig.adopt(startReference(rig.newDirectory(), single.chainId, single.addresses[0]));
-    chains.push(single);
-    if (horcrux !== undefined) {
-      chains.push(...(await rig.nodes.listen(1)));
-      rig.adopt(...(await startHorcrux(horcrux, rig.newDirectory(), chains.slice(-1))));
+export async function oneChain({ program, horcrux, quick }) {
+  await using rig = new Rig(program);
+  const own = await rig.serve(1);
+  await lead(own.cluster, NAMES[0]);
+  const single = await rig.serveBy(startReference, 1);
+  const signers = [own, single];
+  if (horcrux !== undefined) {
+    signers.push(await rig.serveBy((home, chains) => startHorcrux(horcrux, home, chains), 1));
+    await sleep(HORCRUX_START_MS);
+  }
+  const runs = signers.map(() => []);
+  for (let left = (quick ? 4 : 60) / TURN_SECONDS; left > 0; left--)
+    for (const [at, signer] of signers.entries()) {
+      // The one-key signer has nothing to warm up, so half as many votes do.
+      const seconds = signer === single ? TURN_SECONDS / 2 : TURN_SECONDS;
+      runs[at].push(await rig.run(prevotesOf(signer.chains, PACE_MS), seconds));
     }
-    await rig.nodes.connect();
-    if (horcrux !== undefined) await sleep(HORCRUX_START_MS);
-    const runs = chains.map(() => []);
-    for (let left = (quick ? 4 : 60) / TURN_SECONDS; left > 0; left--)
-      for (const { number: chain } of chains) {
-        // The one-key signer has nothing to warm up, so half as many votes do.
-        const seconds = chain === single.number ? TURN_SECONDS / 2 : TURN_SECONDS;
-        runs[chain].push(await rig.run([{ chain, asks: 'prevotes', blockMs: PACE_MS, phaseMs: 0 }], seconds));
-      }
-    const [ours, oneKey, theirs] = runs.map((each) => figures(...each));
-    return [
-      {
-        what: `one chain, a vote every ${PACE_MS} ms, first minute: p50/p99, ms`,
-        ours: times(ours),
-        oneKey: times(oneKey),
-        horcrux: theirs && times(theirs),
-        goal: 'p50 a fifth ahead of Horcrux',
-        isMet: theirs && ours.missed === 0 && ours.p50 <= 0.8 * theirs.p50,
-      },
-    ];
-  });
+  const [ours, oneKey, theirs] = runs.map((each) => figures(...each));
+  return [
+    {
+      what: `one chain, a vote every ${PACE_MS} ms, first minute: p50/p99, ms`,
+      ours: times(ours),
+      oneKey: times(oneKey),
+      horcrux: theirs && times(theirs),
+      goal: 'p50 a fifth ahead of Horcrux',
+      isMet: theirs && ours.missed === 0 && ours.p50 <= 0.8 * theirs.p50,
+    },
+  ];
 }
 
 /** A block a second, in new processes. The two signers are asked half a block apart. */
-export function firstBlocks({ program, quick }) {
-  return withRig(program, async (rig) => {
-    const chains = await rig.nodes.listen(1);
-    const { cluster } = await rig.startCluster(chains);
-    await lead(cluster, NAMES[0]);
-    const others = await rig.nodes.listen(1);
-    rig.adopt(...(await startBare(rig.newDirectory(), others)));
-    await rig.nodes.connect();
-    const loads = [chains, others].flatMap((each, at) => votesOf(each, BLOCK_MS, { phaseMs: (at * BLOCK_MS) / 2 }));
-    const { samples } = await rig.run(loads, quick ? 3 : 30);
-    const [ours, bare] = loads.map((load) => summary(samples.filter(({ chain }) => chain === load.chain)));
-    const isMet = ours.missed === 0 && ours.p50 <= 1.5 * bare.p50;
-    return [
-      {
-        what: 'one chain, first half minute: p50, ms',
-        ours: fixed(ours.p50),
-        bare: fixed(bare.p50),
-        goal: '≤ 1.5 times bare',
-        isMet,
-      },
-    ];
-  });
+export async function firstBlocks({ program, quick }) {
+  await using rig = new Rig(program);
+  const { chains, cluster } = await rig.serve(1);
+  await lead(cluster, NAMES[0]);
+  const { chains: others } = await rig.serveBy(startBare, 1);
+  const loads = [chains, others].flatMap((each, at) => votesOf(each, BLOCK_MS, { phaseMs: (at * BLOCK_MS) / 2 }));
+  const { samples } = await rig.run(loads, quick ? 3 : 30);
+  const [ours, bare] = loads.map((load) => summary(samples.filter(({ chain }) => chain === load.chain)));
+  const what = 'one chain, first half minute: p50, ms';
+  const isMet = ours.missed === 0 && ours.p50 <= 1.5 * bare.p50;
+  return [{ what, ours: fixed(ours.p50), bare: fixed(bare.p50), goal: '≤ 1.5 times bare', isMet }];
 }

@@ -5,15 +5,14 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { systemClock } from '@quorumsign/base';
-import { TestNode } from '@quorumsign/privval/test-node';
 import { percentile } from '../../support/checker.mjs';
 import { Cluster, sleep } from '../../support/cluster.mjs';
+import { stopAtEnd } from '../../support/fixture.mjs';
 import { RelayProcess } from '../../support/relay.mjs';
-import { blockOf } from '../../support/validator.mjs';
+import { temporaryDirectory } from '../../support/suite.mjs';
+import { blockOf, testNode } from '../../support/validator.mjs';
 import { lead, NAMES } from '../fleet-cluster.mjs';
 import { EXTENSION_BYTES } from '../nodes.mjs';
-import { withRig } from '../rig.mjs';
 import { cpuMs, residentMiB } from '../usage.mjs';
 import { BLOCK_MS, fixed } from './cells.mjs';
 
@@ -24,29 +23,16 @@ const STEP_MS = 50;
 const WARM_UP_MS = 25_000;
 
 /** @param {import('./cells.mjs').Options} options */
-export function relayed({ program, quick }) {
-  return withRig(program, async (rig) => {
-    const nodes = new Map(['relay', ...NAMES].map((name) => [name, createNode()]));
-    let relay;
-    let cluster;
-    try {
-      for (const node of nodes.values()) await node.start();
-      const home = join(rig.newDirectory(), 'relay');
-      relay = await RelayProcess.create({ home, chainId: CHAIN, node: nodes.get('relay').address });
-      const nodesOf = Object.fromEntries(NAMES.map((name) => [name, [nodes.get(name).address]]));
-      cluster = await Cluster.create({ chainId: CHAIN, nodes: [relay.address], nodesOf });
-      await relay.serve(cluster);
-      await cluster.startAll();
-      return await measure({ cluster, relay, nodes }, quick);
-    } finally {
-      await relay?.stop();
-      await cluster?.stop();
-      for (const node of nodes.values()) await node.stop();
-    }
-  });
-}
+export async function relayed({ quick }) {
+  const nodes = new Map(['relay', ...NAMES].map((name) => [name, testNode(CHAIN, { extensionsEnabled: true })]));
+  for (const node of nodes.values()) await stopAtEnd(node).start();
+  const home = join(temporaryDirectory('bench'), 'relay');
+  const relay = stopAtEnd(await RelayProcess.create({ home, chainId: CHAIN, node: nodes.get('relay').address }));
+  const nodesOf = Object.fromEntries(NAMES.map((name) => [name, [nodes.get(name).address]]));
+  const cluster = stopAtEnd(await Cluster.create({ chainId: CHAIN, nodes: [relay.address], nodesOf }));
+  await relay.serve(cluster);
+  await cluster.startAll();
 
-async function measure({ cluster, relay, nodes }, quick) {
   let height = 0n;
   const warmMs = performance.now() + (quick ? 1000 : WARM_UP_MS);
   while (performance.now() < warmMs) await block(nodes.get('relay'), ++height, 0);
@@ -86,13 +72,6 @@ async function measure({ cluster, relay, nodes }, quick) {
     { what: 'a relay and its watchdog: % of a CPU', ours: cpu.toFixed(2), goal: '< 1', isMet: cpu < 1 },
     { what: 'a relay: % of votes asked twice', ours: fixed(twice), goal: '< 2', isMet: twice < 2 },
   ];
-}
-
-function createNode() {
-  return new TestNode(
-    { listen: 'tcp://127.0.0.1:0', chainId: CHAIN, extensionsEnabled: true },
-    { clock: systemClock, randomBytes },
-  );
 }
 
 /** @returns the times of the two votes */

@@ -48,8 +48,7 @@ async function medians(subjects, rounds, measure) {
 }
 
 async function commands(rig, rounds) {
-  const chains = await rig.nodes.listen(1);
-  const { cluster } = await rig.startCluster(chains);
+  const { chains, cluster } = await rig.serve(1);
   const lines = [['version'], ['status'], ['pause', chains[0].chainId]];
   const [empty, ...ours] = await medians(
     [[process.execPath, '-e', '0'], ...lines.map((line) => [ourProgram, ...line, '--home', cluster.home('alpha')])],
@@ -73,37 +72,34 @@ function commandCpuMs(command) {
 }
 
 async function restartMs(program) {
+  await using started = new AsyncDisposableStack();
   const node = testNode('start-1');
   await node.start();
+  started.defer(() => node.stop());
   const cluster = await Cluster.create({ chainId: 'start-1', nodes: [node.address], command: [program] });
+  started.defer(() => cluster.stop());
   const sign = async (height) => {
     const timestamp = { seconds: BigInt(Math.floor(Date.now() / 1000)), nanos: 0 };
     await node.getPublicKey();
     const answer = await node.signVote({ type: 'prevote', height, round: 0, blockId: blockOf(height), timestamp });
     if (answer.kind !== 'signed') throw new Error(answer.description);
   };
-  try {
-    await cluster.startAll();
-    await sign(1n);
-    await Promise.all(cluster.names.map((name) => cluster.kill(name)));
-    const startMs = performance.now();
-    for (const name of cluster.names) cluster.start(name);
-    await sign(2n);
-    return performance.now() - startMs;
-  } finally {
-    await node.stop();
-    await cluster.stop();
-  }
+  await cluster.startAll();
+  await sign(1n);
+  await Promise.all(cluster.names.map((name) => cluster.kill(name)));
+  const startMs = performance.now();
+  for (const name of cluster.names) cluster.start(name);
+  await sign(2n);
+  return performance.now() - startMs;
 }
 
 /** The clusters vote at the same time, half a block apart. */
 async function firstCpu(rig, programs, seconds) {
   const [loads, children] = [[], []];
   for (const [at, program] of programs.entries()) {
-    const chains = await rig.nodes.listen(1);
-    const { cluster } = await rig.startCluster(chains, { commandOf: () => [program] });
+    const { chains, processes } = await rig.serve(1, { commandOf: () => [program] });
     loads.push(...votesOf(chains, BLOCK_MS, { phaseMs: (at * BLOCK_MS) / 2 }));
-    children.push([...cluster.processes.values()]);
+    children.push(processes);
   }
   const percentDuring = async (work) => {
     const [before, startMs] = [children.map(cpuMs), performance.now()];
