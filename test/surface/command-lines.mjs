@@ -1,55 +1,34 @@
 // Commands, arguments, flags and environment variables, read from the real `commander` tree of each
-// program. The releases do not export that tree, so it is caught when the program begins to parse.
+// program. The programs do not export that tree, so it is caught when the program begins to parse.
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mock } from 'node:test';
+import { Command } from 'commander';
+import * as exitCodes from '../../packages/base/dist/exit-code.js';
+import { run } from '../../packages/cli/dist/index.js';
+import { matchesIn, TOOLS } from './checkout.mjs';
 import { needsLine } from './needs.mjs';
 
-/** @typedef {import('commander').Command} Command */
-
-/** @param {import('./checkout.mjs').Checkout} checkout @returns {Promise<string[]>} */
-export async function commandLines(checkout) {
-  const lines = [];
-  for (const { folder, source } of checkout.programs)
-    lines.push(...commandsOf(await catchProgram(checkout, folder, source)).flatMap(linesOf));
-  for (const file of ['cli', 'home', 'daemon'].flatMap((name) => checkout.sources(`packages/${name}/src`)))
-    for (const [, name] of readFileSync(file, 'utf8').matchAll(/\benvironment\.([A-Z][A-Z_]+)/g))
-      lines.push(`environment ${name}`);
-  for (const [name, code] of Object.entries(await checkout.load(checkout.path('packages/base/dist/exit-code.js'))))
-    lines.push(`exit-code ${code} ${name}`);
-  return lines;
+export async function commandLines() {
+  const variables = matchesIn('packages/{cli,home,daemon}/src/**/*.ts', /\benvironment\.([A-Z][A-Z_]+)/g);
+  return [
+    ...(await catchPrograms()).flatMap(commandsOf).flatMap(linesOf),
+    ...variables.map((name) => `environment ${name}`),
+    ...Object.entries(exitCodes).map(([name, code]) => `exit-code ${code} ${name}`),
+  ];
 }
 
-/** @param {import('./checkout.mjs').Checkout} checkout @param {string} folder @param {string} source */
-async function catchProgram(checkout, folder, source) {
-  const { prototype } = checkout.library(folder, 'commander').Command;
-  const { parse, parseAsync } = prototype;
+/** @returns {Promise<Command[]>} */
+async function catchPrograms() {
   const caught = new Error('the program has begun to parse');
-  /** @type {Command | undefined} */
-  let program;
-  Object.assign(prototype, {
-    /** @this {Command} */
-    parse() {
-      program = this;
+  const parsers = [
+    mock.method(Command.prototype, 'parseAsync', async () => {}),
+    mock.method(Command.prototype, 'parse', () => {
       throw caught;
-    },
-    /** @this {Command} */
-    async parseAsync() {
-      program = this;
-    },
-  });
-  try {
-    if (folder === checkout.path('packages', 'cli')) {
-      const { run } = await checkout.load(join(folder, 'dist', 'index.js'));
-      await run([], { environment: {}, userDirectory: '~', stderr: process.stderr, assertUnexposed: () => {} });
-    } else await checkout.load(source.replace(/^(.*)\/src\/(.*)ts$/, '$1/dist/$2js'));
-  } catch (error) {
-    if (error !== caught) throw error;
-  } finally {
-    Object.assign(prototype, { parse, parseAsync });
-  }
-  if (program === undefined) throw new Error(`The program of ${folder} parses no command line.`);
-  return program;
+    }),
+  ];
+  await run([], { environment: {}, userDirectory: '~', stderr: process.stderr, assertUnexposed: () => {} });
+  for (const { built } of TOOLS) await import(built).catch((error) => error === caught || Promise.reject(error));
+  return parsers.flatMap((parser) => parser.mock.calls.map((call) => call.this));
 }
 
 /** @param {Command} command @returns {Command[]} */

@@ -1,16 +1,20 @@
 // The fields of every JSON answer, from the type of what a command prints. Types have the fields
 // that a run would show only on a bad day. An answer belongs to each command whose handler reaches it.
 
+import { globSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { SyntaxKind } from 'typescript/ast';
-import { TypeFlags } from 'typescript/sync';
-import { alternativesOf, hasMembers } from './types.mjs';
+import { API, TypeFlags } from 'typescript/sync';
+import { path as pathOf, TOOLS } from './checkout.mjs';
 
 /**
- * @typedef {import('./types.mjs').Project} Project
- * @typedef {import('./types.mjs').Type} Type
+ * @typedef {import('typescript/sync').Project} Project
+ * @typedef {import('typescript/sync').Type} Type
  * @typedef {import('typescript/ast').Node} Node
  */
 
+const STATUS = pathOf('packages/daemon/dist/status/status-schema.d.ts');
 /** No answer is nested this deep, unless its type is recursive. */
 const DEPTH_MAX = 12;
 const KINDS = Object.entries({
@@ -19,23 +23,29 @@ const KINDS = Object.entries({
   boolean: TypeFlags.BooleanLike,
 });
 
-/**
- * @param {import('./checkout.mjs').Checkout} checkout
- * @param {Project} project
- * @returns {string[]}
- */
-export function jsonLines(checkout, project) {
+export function jsonLines() {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'quorumsign-surface-'));
+  const config = join(folder.path, 'tsconfig.json');
+  const files = [STATUS, pathOf('packages/cli/src/bin.ts'), ...TOOLS.map(({ source }) => source)];
+  const compilerOptions = { composite: false, types: ['node'], typeRoots: [pathOf('node_modules/@types')] };
+  writeFileSync(config, JSON.stringify({ extends: pathOf('tsconfig.base.json'), compilerOptions, files }));
+  const api = new API({ cwd: pathOf('.') });
+  try {
+    return linesOf(api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config));
+  } finally {
+    api.close();
+  }
+}
+
+/** @param {Project} project @returns {string[]} */
+function linesOf(project) {
   const { program, checker } = project;
-  const handlers = checkout
-    .sources('packages/cli/src/command-table')
+  const handlers = globSync(pathOf('packages/cli/src/command-table/**/*.ts'))
     .flatMap((file) => nodesIn(program.getSourceFile(file)).filter(isRow))
     .flatMap((row) => handlersOf(project, row));
-  for (const { command, source } of checkout.programs)
-    if (command !== 'quorumsign') handlers.push({ command, node: program.getSourceFile(source) });
+  for (const { command, source } of TOOLS) handlers.push({ command, node: program.getSourceFile(source) });
   const answersFrom = answerFinder(project);
-  const monitored = checker.getSymbolAtLocation(
-    program.getSourceFile(checkout.path('packages/daemon/dist/status/status-schema.d.ts')),
-  );
+  const monitored = checker.getSymbolAtLocation(program.getSourceFile(STATUS));
   const status = checker.getMemberInModuleExports(monitored, 'StatusJson');
   /** @param {string} subject */
   const statusLines = (subject) => fieldLines(project, subject, checker.getDeclaredTypeOfSymbol(status));
@@ -115,7 +125,7 @@ function fieldLines(project, path, type, depth = 0) {
   const { checker } = project;
   /** @param {string} step @param {Type} inner */
   const below = (step, inner) => fieldLines(project, `${path}${step}`, inner, depth + 1);
-  return alternativesOf(type).flatMap((each) => {
+  return (type.isUnionType() ? type.getTypes() : [type]).flatMap((each) => {
     const kind = KINDS.find(([, flags]) => (each.flags & flags) !== 0)?.[0];
     if (kind !== undefined) return depth === 0 ? [] : [`${path} ${kind}`];
     if (each.isTypeReference() && checker.isArrayLikeType(each))
@@ -129,6 +139,11 @@ function fieldLines(project, path, type, depth = 0) {
       ...checker.getIndexInfosOfType(each).flatMap(({ valueType }) => below('.*', valueType)),
     ];
   });
+}
+
+/** @param {Type} type */
+function hasMembers(type) {
+  return type.isIntersectionType() ? type.getTypes().every(hasMembers) : (type.flags & TypeFlags.Object) !== 0;
 }
 
 /** @param {Node} node @param {string} word */

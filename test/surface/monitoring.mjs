@@ -1,45 +1,33 @@
 // What scrapers, probes and scripts ask a running cosigner: metrics, routes, and the alerts on them.
 
-import { readFileSync } from 'node:fs';
+import { mock } from 'node:test';
+import { Registry } from '@prometheus-io/client';
+import { createMetrics } from '@quorumsign/daemon/status';
 import { fleetStatus } from '../support/fleet-status.mjs';
+import { matchesIn } from './checkout.mjs';
 
-/** @param {import('./checkout.mjs').Checkout} checkout @returns {Promise<string[]>} */
-export async function monitoringLines(checkout) {
-  /** @param {string | undefined} text @param {RegExp} pattern */
-  const found = (text, pattern) => [...(text ?? '').matchAll(pattern)].map((match) => match.slice(1).join(' '));
+const DAEMON = 'packages/daemon/src';
+
+export async function monitoringLines() {
   const admin = [
-    ...found(checkout.read('packages/daemon/src/admin/admin-server.ts'), /method === '(\w+)' && url === '(\/[^']*)'/g),
+    ...matchesIn(`${DAEMON}/admin/admin-server.ts`, /method === '(\w+)' && url === '(\/[^']*)'/g),
     // Further routes are the keys of objects.
-    ...['packages/daemon/src/admin', 'packages/daemon/src/rotation']
-      .flatMap((folder) => checkout.sources(folder))
-      .flatMap((file) => found(readFileSync(file, 'utf8'), /^ +'(\/[a-z/-]+)': /gm).map((path) => `POST ${path}`)),
+    ...matchesIn(`${DAEMON}/{admin,rotation}/**/*.ts`, /^ +'(\/[a-z/-]+)': /gm).map((path) => `POST ${path}`),
   ];
-  const http = found(checkout.read('packages/daemon/src/status/http-server.ts'), /case '(\/[^']*)':/g);
-  const alerts = found(checkout.read('deploy/helm/quorumsign/rules.yaml'), /- alert: (\w+)/g);
   return [
     ...admin.map((route) => `route admin ${route}`),
-    ...http.map((path) => `route http GET ${path}`),
-    ...alerts.map((name) => `alert ${name}`),
-    ...(await metricLines(checkout)),
+    ...matchesIn(`${DAEMON}/status/http-server.ts`, /case '(\/[^']*)':/g).map((path) => `route http GET ${path}`),
+    ...matchesIn('deploy/helm/quorumsign/rules.yaml', /- alert: (\w+)/g).map((name) => `alert ${name}`),
+    ...(await metricLines()),
   ];
 }
 
-/** A scrape shows only the series that have a value. The registry knows all. @param {import('./checkout.mjs').Checkout} checkout */
-async function metricLines(checkout) {
-  const { prototype } = checkout.library(checkout.path('packages/daemon'), '@prometheus-io/client').Registry;
-  const { registerMetric } = prototype;
-  /** @type {{ name: string, type: string, labelNames: string[], upperBounds?: number[] }[]} */
-  const metrics = [];
-  prototype.registerMetric = (/** @type {(typeof metrics)[number]} */ metric) => metrics.push(metric);
-  let created;
-  try {
-    const { createMetrics } = await checkout.load(checkout.path('packages/daemon/dist/status/metrics.js'));
-    // The metrics of the process are the library's, and depend on the platform.
-    created = createMetrics({ processMetrics: false });
-  } finally {
-    prototype.registerMetric = registerMetric;
-  }
-  if (!metrics.some(({ type }) => type === 'histogram')) metrics.push(await scrapedHistogram(created));
+/** A scrape shows only the series that have a value. The registry knows all. */
+async function metricLines() {
+  const register = mock.method(Registry.prototype, 'registerMetric');
+  // The metrics of the process are the library's, and depend on the platform.
+  const created = createMetrics({ processMetrics: false });
+  const metrics = [...register.mock.calls.map((call) => call.arguments[0]), await scrapedHistogram(created)];
   return metrics.flatMap(({ name, type, labelNames, upperBounds = [] }) => [
     `metric ${name} ${type}`,
     ...labelNames.map((label) => `metric ${name} label ${label}`),
@@ -47,15 +35,15 @@ async function metricLines(checkout) {
   ]);
 }
 
-/** The histogram of latency is in no registry. @param {import('@quorumsign/daemon/status').Metrics} metrics */
+/** The histogram of latency is in no registry. */
 async function scrapedHistogram(metrics) {
   const text = await metrics.render(fleetStatus(1));
-  const name = /^# TYPE (\S+) histogram$/m.exec(text)?.[1] ?? '';
-  const labels = new RegExp(`^${name}_count{(.*)}`, 'm').exec(text)?.[1] ?? '';
+  const [, name] = /^# TYPE (\S+) histogram$/m.exec(text);
+  const [, labels] = new RegExp(`^${name}_count{(.*)}`, 'm').exec(text);
   return {
     name,
     type: 'histogram',
-    labelNames: [...labels.matchAll(/(\w+)="/g)].map(([, label]) => label),
-    upperBounds: [...new Set([...text.matchAll(/_bucket\{le="([0-9.]+)"/g)].map(([, bound]) => Number(bound)))],
+    labelNames: labels.match(/\w+(?==")/g),
+    upperBounds: text.match(/(?<=_bucket\{le=")[0-9.]+(?=")/g).map(Number),
   };
 }

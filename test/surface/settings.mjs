@@ -1,39 +1,27 @@
 // The settings of quorumsign.yaml, cluster.yaml, relay.yaml and the Helm chart, from their JSON schemas.
 
+import { parse } from 'yaml';
+import { clusterSchema } from '../../packages/cli/dist/cluster-file/file/schema.js';
+import { configSchema } from '../../packages/cli/dist/index.js';
+import { relayConfigSchema } from '../../packages/relay/dist/config.js';
+import { read } from './checkout.mjs';
 import { needsLine } from './needs.mjs';
 
 const CHART = 'deploy/helm/quorumsign';
-/** Each has its word in the snapshot, a module, and the schema's name there. 0.2.0 has only the first. */
-const FILES = [
-  ['setting ', 'packages/cli/dist/index.js', 'configSchema'],
-  ['cluster.yaml ', 'packages/cli/dist/cluster-file/file/schema.js', 'clusterSchema'],
-  ['relay.yaml ', 'packages/relay/dist/config.js', 'relayConfigSchema'],
-];
 
-/** @param {import('./checkout.mjs').Checkout} checkout @returns {Promise<string[]>} */
-export async function settingLines(checkout) {
-  const lines = [];
-  for (const [word, module, name] of FILES) {
-    if (checkout.read(module) === undefined) continue;
-    const { [name]: schema } = await checkout.load(checkout.path(module));
-    lines.push(...schemaLines(word, schema.toJSONSchema({ io: 'input', unrepresentable: 'any' })));
-  }
-  const values = checkout.read(`${CHART}/values.schema.json`);
-  if (values === undefined) return lines;
-  // The schema does not describe every value that has a default.
-  const defaults = checkout.library(checkout.path('packages/cli'), 'yaml').parse(checkout.read(`${CHART}/values.yaml`));
-  return [...lines, ...schemaLines('helm ', JSON.parse(values)), ...keyLines('helm ', defaults)];
+export function settingLines() {
+  const asJson = (schema) => schema.toJSONSchema({ io: 'input', unrepresentable: 'any' });
+  return [
+    ...schemaLines('setting ', asJson(configSchema)),
+    ...schemaLines('cluster.yaml ', asJson(clusterSchema)),
+    ...schemaLines('relay.yaml ', asJson(relayConfigSchema)),
+    ...schemaLines('helm ', JSON.parse(read(`${CHART}/values.schema.json`))),
+    // The schema does not describe every value that has a default.
+    ...keyLines('helm ', parse(read(`${CHART}/values.yaml`))),
+  ];
 }
 
-/**
- * @typedef {{ properties?: Record<string, Schema>, required?: string[], items?: Schema, anyOf?: Schema[],
- *   oneOf?: Schema[], allOf?: Schema[], additionalProperties?: Schema | boolean, enum?: unknown[],
- *   const?: unknown }} Schema
- * @param {string} path
- * @param {Schema} schema
- * @param {boolean} [isAlternative] - what one alternative demands is not demanded of everybody
- * @returns {string[]}
- */
+/** @param isAlternative - what one alternative demands is not demanded of everybody */
 function schemaLines(path, schema, isAlternative = false) {
   const { properties, items, additionalProperties: others } = schema;
   const choices = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);

@@ -5,29 +5,21 @@
 //
 // The command never takes a line out. test/unit/surface.test.ts compares the snapshot with the tree.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { Checkout } from './checkout.mjs';
+import { path } from './checkout.mjs';
 import { commandLines } from './command-lines.mjs';
 import { jsonLines } from './json-fields.mjs';
 import { monitoringLines } from './monitoring.mjs';
 import { settingLines } from './settings.mjs';
-import { withTypes } from './types.mjs';
 
-const SNAPSHOT = fileURLToPath(new URL('snapshot.txt', import.meta.url));
+const SNAPSHOT = path('test/surface/snapshot.txt');
 
 const { values } = parseArgs({ options: { print: { type: 'boolean' } } });
-const checkout = new Checkout(fileURLToPath(new URL('../..', import.meta.url)));
-const found = [
-  ...(await commandLines(checkout)),
-  ...(await settingLines(checkout)),
-  ...(await monitoringLines(checkout)),
-  ...withTypes(checkout, (project) => jsonLines(checkout, project)),
-];
+const found = [...(await commandLines()), ...settingLines(), ...(await monitoringLines()), ...jsonLines()];
 if (values.print) process.stdout.write(textOf(found));
 else {
-  const before = existsSync(SNAPSHOT) ? readFileSync(SNAPSHOT, 'utf8').split('\n').filter(Boolean) : [];
+  const before = readFileSync(SNAPSHOT, 'utf8').split('\n').filter(Boolean);
   const after = [...before, ...found];
   writeFileSync(SNAPSHOT, textOf(after));
   console.log(`${new Set(after).size - new Set(before).size} lines added to ${SNAPSHOT}`);
