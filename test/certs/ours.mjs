@@ -1,228 +1,71 @@
 // OpenSSL judges certificates made by `quorumsign certs`, with its verifier and in a TLS 1.3
 // handshake. If Go is installed, it judges them too.
 
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../support/cluster.mjs';
 import { check, skip } from '../support/suite.mjs';
-import { isInstalled, root } from './lab.mjs';
+import { isInstalled } from './lab.mjs';
 
 const HANDSHAKE_MS_MAX = 10_000;
+const ACCEPTED_HOSTS = ['signer.example', 'SIGNER.example', '127.0.0.1', '::1', '[::1]'];
+const REFUSED_HOSTS = ['other.example', '127.0.0.2', 'localhost'];
 
+/** @param {import('./lab.mjs').Lab} lab */
 export async function ours(lab) {
-  console.log('\nours, judged by OpenSSL');
-  const made = [
-    ['certs', 'node-ca', '--out', 'ours/ca'],
-    ['certs', 'node-ca', '--out', 'ours/other', '--name', 'other'],
-    [
-      'certs',
-      'issue',
-      '--for',
-      'signer',
-      '--ca',
-      'ours/ca',
-      '--san',
-      'signer.example',
-      '--san',
-      '127.0.0.1',
-      '--san',
-      '::1',
-      '--out',
-      'ours',
-    ],
-    [
-      'certs',
-      'issue',
-      '--for',
-      'node',
-      '--ca',
-      'ours/ca',
-      '--san',
-      'sentry-0',
-      '--san',
-      'URI:spiffe://example/s0',
-      '--out',
-      'ours',
-    ],
-  ].map((args) => lab.quorumsign(...args));
-  check(
-    'authority and certificates are made',
-    made.every(({ code }) => code === 0),
-    made.map(({ text }) => text).join('\n'),
-  );
+  lab.must('quorumsign certs node-ca --out ca');
+  lab.must('quorumsign certs node-ca --out other --name other');
+  lab.must('quorumsign certs issue --for signer --ca ca --san signer.example --san 127.0.0.1 --san ::1 --out .');
+  lab.must('quorumsign certs issue --for node --ca ca --san sentry-0 --san URI:spiffe://example/s0 --out .');
 
-  const verify = (...args) => lab.run('openssl', ['verify', '-x509_strict', ...args]);
-  /** @type {[string, string[], boolean][]} */
-  const cases = [
-    ['the authority verifies itself', ['-CAfile', 'ours/ca/ca.pem', 'ours/ca/ca.pem'], true],
-    [
-      'the signer is a server, by name',
-      ['-purpose', 'sslserver', '-verify_hostname', 'signer.example', '-CAfile', 'ours/ca/ca.pem', 'ours/signer.pem'],
-      true,
-    ],
-    [
-      'the signer is a server, by IPv4 address',
-      ['-purpose', 'sslserver', '-verify_ip', '127.0.0.1', '-CAfile', 'ours/ca/ca.pem', 'ours/signer.pem'],
-      true,
-    ],
-    [
-      'the signer is a server, by IPv6 address',
-      ['-purpose', 'sslserver', '-verify_ip', '::1', '-CAfile', 'ours/ca/ca.pem', 'ours/signer.pem'],
-      true,
-    ],
-    [
-      'the signer is not another host',
-      ['-purpose', 'sslserver', '-verify_hostname', 'other.example', '-CAfile', 'ours/ca/ca.pem', 'ours/signer.pem'],
-      false,
-    ],
-    ['the signer is no client', ['-purpose', 'sslclient', '-CAfile', 'ours/ca/ca.pem', 'ours/signer.pem'], false],
-    ['the node is a client', ['-purpose', 'sslclient', '-CAfile', 'ours/ca/ca.pem', 'ours/node.pem'], true],
-    ['the node is no server', ['-purpose', 'sslserver', '-CAfile', 'ours/ca/ca.pem', 'ours/node.pem'], false],
-    ['another authority knows neither', ['-CAfile', 'ours/other/ca.pem', 'ours/node.pem'], false],
-  ];
-  for (const [title, args, expected] of cases) {
-    const { code, text } = verify(...args);
-    check(title, (code === 0) === expected, text);
-  }
-  for (const name of ['ours/ca/ca-key.pem', 'ours/signer-key.pem', 'ours/node-key.pem']) {
-    const { code, text } = lab.run('openssl', ['pkey', '-in', name, '-noout', '-check']);
-    check(`${name} is a whole key`, code === 0, text);
-  }
-  await handshake(
-    lab,
-    'a node of the authority gets through mutual TLS 1.3',
-    'ours/node.pem',
-    'ours/node-key.pem',
-    true,
-  );
-  lab.openssl(
-    'req',
-    '-x509',
-    '-newkey',
-    'rsa:2048',
-    '-nodes',
-    '-keyout',
-    'ours/stranger-key.pem',
-    '-out',
-    'ours/stranger.pem',
-    '-subj',
-    '/CN=stranger',
-    '-addext',
-    'subjectAltName=DNS:sentry-0',
-  );
-  await handshake(lab, 'a stranger does not', 'ours/stranger.pem', 'ours/stranger-key.pem', false);
+  const verify = 'openssl verify -x509_strict -CAfile';
+  const [server, client] = ['sslserver', 'sslclient'].map((purpose) => `${verify} ca/ca.pem -purpose ${purpose}`);
+  lab.check('the authority verifies itself', `${verify} ca/ca.pem ca/ca.pem`);
+  lab.check('the signer is a server, by name', `${server} -verify_hostname signer.example signer.pem`);
+  lab.check('the signer is a server, by IPv4 address', `${server} -verify_ip 127.0.0.1 signer.pem`);
+  lab.check('the signer is a server, by IPv6 address', `${server} -verify_ip ::1 signer.pem`);
+  lab.check('the signer is not another host', `${server} -verify_hostname other.example signer.pem`, { code: 2 });
+  lab.check('the signer is no client', `${client} signer.pem`, { code: 2 });
+  lab.check('the node is a client', `${client} node.pem`);
+  lab.check('the node is no server', `${server} node.pem`, { code: 2 });
+  lab.check('another authority does not know the node', `${verify} other/ca.pem node.pem`, { code: 2 });
+  for (const key of ['ca/ca-key.pem', 'signer-key.pem', 'node-key.pem'])
+    lab.check(`${key} is a whole key`, `openssl pkey -in ${key} -noout -check`);
+
+  lab.selfSigned('stranger', 'RSA-2048', '-addext subjectAltName=DNS:sentry-0');
+  await handshake(lab, 'a node of the authority gets through mutual TLS 1.3', 'node', true);
+  await handshake(lab, 'a stranger does not', 'stranger', false);
   judgedByGo(lab);
 }
 
-/**
- * `s_server` uses the signer's files, and `s_client` those of the node. Each asks for the
- * certificate of the other and checks it.
- */
-async function handshake(lab, title, certificate, key, expected) {
+/** `s_server` uses the signer's files, and `s_client` those of the node. Each checks the certificate of the other. */
+async function handshake(lab, title, node, expected) {
   const [port] = await freePorts(1);
-  const serverArgs = [
-    's_server',
-    '-accept',
-    `127.0.0.1:${port}`,
-    '-cert',
-    'ours/signer.pem',
-    '-key',
-    'ours/signer-key.pem',
-    '-CAfile',
-    'ours/ca/ca.pem',
-    '-Verify',
-    '4',
-    '-verify_return_error',
-    '-tls1_3',
-    '-naccept',
-    '1',
-    '-www',
-  ];
-  const server = spawn('openssl', serverArgs, {
-    cwd: lab.directory,
-    env: lab.environment,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  const ended = once(server, 'exit');
-  const timeout = setTimeout(() => server.kill('SIGKILL'), HANDSHAKE_MS_MAX);
-  try {
-    await new Promise((resolve) => {
-      server.stdout.on('data', (data) => String(data).includes('ACCEPT') && resolve(data));
-      server.once('exit', resolve);
-    });
-    const clientArgs = [
-      's_client',
-      '-connect',
-      `127.0.0.1:${port}`,
-      '-cert',
-      certificate,
-      '-key',
-      key,
-      '-CAfile',
-      'ours/ca/ca.pem',
-      '-verify_ip',
-      '127.0.0.1',
-      '-verify_return_error',
-      '-tls1_3',
-      // Without this flag the client ends with its input, before the answer comes.
-      '-ign_eof',
-    ];
-    const { text } = lab.run('openssl', clientArgs, { input: 'GET / HTTP/1.0\r\n\r\n' });
-    const answered = /HTTP\/1\.0 200/.test(text) && /Verification: OK/.test(text) && /TLSv1\.3/.test(text);
-    check(title, answered === expected, text.slice(-600));
-  } finally {
-    clearTimeout(timeout);
-    server.kill('SIGKILL');
-    await ended;
-  }
+  const as = (name) => `-cert ${name}.pem -key ${name}-key.pem -CAfile ca/ca.pem -verify_return_error -tls1_3`;
+  const args = `s_server -accept 127.0.0.1:${port} ${as('signer')} -Verify 4 -naccept 1 -www`.split(' ');
+  using server = spawn('openssl', args, { cwd: lab.directory, timeout: HANDSHAKE_MS_MAX });
+  const accepts = Promise.withResolvers();
+  server.stdout.on('data', (data) => String(data).includes('ACCEPT') && accepts.resolve());
+  await Promise.race([accepts.promise, once(server, 'exit')]);
+  // Without `-ign_eof` the client ends with its input, before the answer comes.
+  const client = `openssl s_client -connect 127.0.0.1:${port} ${as(node)} -verify_ip 127.0.0.1 -ign_eof`;
+  const { text } = lab.run(client, { input: 'GET / HTTP/1.0\r\n\r\n' });
+  const isAnswered = ['HTTP/1.0 200', 'Verification: OK', 'TLSv1.3'].every((words) => text.includes(words));
+  check(title, isAnswered === expected, text.slice(-600));
 }
 
 function judgedByGo(lab) {
-  if (!isInstalled('go', 'version')) {
-    skip('the verdict of Go, in which nodes are written', 'no go on this machine');
-    return;
-  }
-  console.log('\nours, judged by Go');
-  for (const name of ['main.go', 'go.mod']) copyFileSync(join(root, 'test', 'certs', 'go', name), lab.path(name));
-  // HOME is the empty folder of the lab. Go needs the real one, where its caches are.
-  const built = lab.run('env', [`HOME=${process.env.HOME}`, 'go', 'build', '-o', 'judge', '.']);
-  check('the judge compiles', built.code === 0, built.text);
-  // Puts the certificate that Go judges into the home, so that `certs check` judges the same one.
-  for (const suffix of ['', '-key'])
-    lab.write(`home/alpha/tls/node${suffix}.pem`, lab.read(`ours/signer${suffix}.pem`));
-  const hosts = [
-    'signer.example',
-    'SIGNER.example',
-    'other.example',
-    '127.0.0.1',
-    '127.0.0.2',
-    '::1',
-    '[::1]',
-    'localhost',
-  ];
-  for (const host of hosts) {
-    for (const ca of ['ours/ca/ca.pem', 'ours/other/ca.pem']) {
-      const go = lab.run('./judge', ['server', ca, 'ours/signer.pem', host]);
-      const own = lab.quorumsign(
-        'certs',
-        'check',
-        '--host',
-        host,
-        '--root-ca',
-        ca,
-        '--home',
-        lab.path('home', 'alpha'),
-      );
-      const word = go.code === 0 ? 'accepted' : 'refused';
-      check(
-        `${host} with ${ca}: ${word} by Go and by certs check`,
-        (go.code === 0) === (own.code === 0),
-        go.text + own.text,
-      );
+  if (!isInstalled('go', 'version')) return skip('the verdict of Go, in which nodes are written', 'no go here');
+  execFileSync('go', ['build', '-o', lab.path('judge'), '.'], { cwd: join(import.meta.dirname, 'go') });
+  lab.createHome('signer', 'ca/ca');
+  for (const host of [...ACCEPTED_HOSTS, ...REFUSED_HOSTS])
+    for (const ca of ['ca/ca.pem', 'other/ca.pem']) {
+      const isGood = ca === 'ca/ca.pem' && ACCEPTED_HOSTS.includes(host);
+      const title = `${host} with ${ca}: ${isGood ? 'accepted' : 'refused'}`;
+      lab.check(`${title} by Go`, `./judge server ${ca} signer.pem ${host}`, { code: isGood ? 0 : 1 });
+      const ask = `quorumsign certs check --host ${host} --root-ca ${ca} --home home/alpha`;
+      lab.check(`${title} by certs check`, ask, { code: isGood ? 0 : 2 });
     }
-  }
-  const pair = lab.run('./judge', ['pair', 'ours/node.pem', 'ours/node-key.pem']);
-  check("Go reads the node's pair", pair.code === 0, pair.text);
+  lab.check("Go reads the node's pair", './judge pair node.pem node-key.pem');
 }

@@ -2,11 +2,12 @@
 // votes over sign bytes that it makes itself.
 
 import { createPublicKey, verify } from 'node:crypto';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { credentials, loadPackageDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 
-const proto = fileURLToPath(new URL('privval.proto', import.meta.url));
+const proto = join(import.meta.dirname, 'privval.proto');
 /** @type {any} */
 const { tendermint } = loadPackageDefinition(loadSync(proto, { keepCase: true, longs: String, defaults: false }));
 const { PrivValidatorAPI } = tendermint.privval;
@@ -20,7 +21,7 @@ export class NodeClient {
   constructor(address, chainId, tls) {
     const pem = (text) => (text === undefined ? null : Buffer.from(text));
     const secured = tls && credentials.createSsl(pem(tls.root), pem(tls.key), pem(tls.certificate));
-    this.#client = new PrivValidatorAPI(address.replace('grpc://', ''), secured ?? credentials.createInsecure(), {
+    this.#client = new PrivValidatorAPI(address, secured ?? credentials.createInsecure(), {
       'grpc.enable_retries': 0,
       'grpc.use_local_subchannel_pool': 1,
       // gRPC would send the address as the server's name, and Node refuses that.
@@ -33,8 +34,8 @@ export class NodeClient {
     this.#client.close();
   }
 
-  async publicKey(chainId = this.#chainId) {
-    const { pub_key: found } = await this.#call('GetPubKey', { chain_id: chainId });
+  async publicKey() {
+    const { pub_key: found } = await this.#call('GetPubKey', {});
     const prefix = Buffer.from('302a300506032b6570032100', 'hex');
     this.#key = createPublicKey({ key: Buffer.concat([prefix, found.ed25519]), format: 'der', type: 'spki' });
     return found.ed25519.toString('base64');
@@ -43,15 +44,8 @@ export class NodeClient {
   /** @returns the signature, verified over this vote's own bytes */
   async prevote(height, block, { round = 0, seconds = 1_700_000_000 } = {}) {
     const hash = Buffer.alloc(32, block);
-    const vote = {
-      type: 1,
-      height: String(height),
-      round,
-      block_id: { hash, part_set_header: { total: 1, hash } },
-      timestamp: { seconds: String(seconds), nanos: 5 },
-      validator_address: Buffer.alloc(20),
-    };
-    const { vote: signed } = await this.#call('SignVote', { vote, chain_id: this.#chainId });
+    const vote = { type: 1, ...fieldsOf(height, round, hash, seconds), validator_address: Buffer.alloc(20) };
+    const { vote: signed } = await this.#call('SignVote', { vote });
     const { signature, timestamp } = signed;
     const bytes = voteSignBytes(height, round, hash, Number(timestamp.seconds), this.#chainId);
     if (!verify(null, bytes, this.#key, signature)) throw new Error('expected a signature that verifies');
@@ -59,25 +53,21 @@ export class NodeClient {
   }
 
   async proposal(height, block) {
-    const hash = Buffer.alloc(32, block);
-    const proposal = {
-      type: 32,
-      height: String(height),
-      round: 0,
-      pol_round: -1,
-      block_id: { hash, part_set_header: { total: 1, hash } },
-      timestamp: { seconds: '1700000000', nanos: 5 },
-    };
-    const { proposal: signed } = await this.#call('SignProposal', { proposal, chain_id: this.#chainId });
+    const proposal = { type: 32, ...fieldsOf(height, 0, Buffer.alloc(32, block), 1_700_000_000), pol_round: -1 };
+    const { proposal: signed } = await this.#call('SignProposal', { proposal });
     return signed.signature.toString('hex');
   }
 
   #call(method, request) {
-    return new Promise((resolve, reject) => {
-      const options = { deadline: Date.now() + 3000 };
-      this.#client[method](request, options, (error, reply) => (error ? reject(error) : resolve(reply)));
-    });
+    const call = promisify(this.#client[method].bind(this.#client));
+    return call({ ...request, chain_id: this.#chainId }, { deadline: Date.now() + 3000 });
   }
+}
+
+/** What a vote and a proposal have in common. */
+function fieldsOf(height, round, hash, seconds) {
+  const timestamp = { seconds: String(seconds), nanos: 5 };
+  return { height: String(height), round, block_id: { hash, part_set_header: { total: 1, hash } }, timestamp };
 }
 
 /** CanonicalVote of a prevote, delimited (cometbft v0.38 types/canonical.go). */
