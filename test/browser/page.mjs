@@ -4,7 +4,7 @@
 
 import { join } from 'node:path';
 import { signingCluster, stopAtEnd } from '../support/fixture.mjs';
-import { checkNone, fail, skipAllIf, suite, test } from '../support/suite.mjs';
+import { check, checkNone, skipAllIf, suite, test } from '../support/suite.mjs';
 import { lookAtBlocks } from './blocks.mjs';
 import { Chromium, findChromium } from './chromium.mjs';
 import { lookAtTable } from './table.mjs';
@@ -14,7 +14,7 @@ const PACE_MS = 200;
 /** So far above the chain that no limit allows it. */
 const FAR_ABOVE = 100_000_000n;
 
-const LOOKS = { 'a killed leader and refused votes': look, 'blocks and the table of chains': lookWithRpc };
+const LOOKS = { 'a killed leader and refused votes': lookAtVotes, blocks: lookAtBlocks, 'the table': lookAtTable };
 
 const { flags, chosen } = suite({ parts: Object.keys(LOOKS), flags: { screenshots: undefined } });
 const { program, reason } = findChromium();
@@ -22,17 +22,16 @@ await skipAllIf('the page in a browser', reason);
 for (const title of chosen)
   await test(title, async () => {
     const browser = stopAtEnd(await Chromium.start(program));
-    const picture = async (name) => flags.screenshots && browser.screenshot(join(flags.screenshots, `${name}.png`));
-    await LOOKS[title](browser, picture);
+    /** Checks the width of the page as it is now, and keeps its picture. */
+    const inspect = async (name) => {
+      const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
+      check(`${name}: the page is not too wide`, overflow <= 0, overflow);
+      if (flags.screenshots) await browser.screenshot(join(flags.screenshots, `${name}.png`));
+    };
+    await LOOKS[title]({ browser, widths: WIDTHS, inspect });
   });
 
-async function lookWithRpc(browser, picture) {
-  checkNone('the blocks', await lookAtBlocks(browser, { widths: WIDTHS, picture }));
-  checkNone('the table', await lookAtTable(browser, { widths: WIDTHS, picture }));
-  checkNone('the browser has no complaint', browser.complaints);
-}
-
-async function look(browser, picture) {
+async function lookAtVotes({ browser, widths, inspect }) {
   const { cluster, chain, keepVoting, contest } = await signingCluster({ chainId: 'page-1', mayMiss: true });
   keepVoting(PACE_MS, ['precommit']);
   const leader = await cluster.untilLeader();
@@ -40,28 +39,24 @@ async function look(browser, picture) {
   const url = `http://127.0.0.1:${cluster.httpPorts.get(shown)}/`;
   const text = () => browser.wholeText();
   const shows = (expected, what) => cluster.until(async () => expected.test(await text()), `the page to show ${what}`);
-  for (const width of WIDTHS) {
+  for (const width of widths) {
     await browser.open(url, width);
     await cluster.until(
       async () => (await browser.evaluate("document.querySelectorAll('svg rect').length")) > 5,
       'the page to show the last signatures',
     );
-    for (const name of cluster.names) if (!(await text()).includes(name)) fail(`${width} pixels: no ${name}`);
-    const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
-    if (overflow > 0) fail(`${width} pixels: the page is ${overflow} pixels too wide`);
-    await picture(`good-${width}`);
+    for (const name of cluster.names) check(`${width} pixels: ${name} is shown`, (await text()).includes(name));
+    await inspect(`good-${width}`);
   }
   await browser.evaluate('window.isStillThere = true');
   await cluster.kill(leader);
   await shows(new RegExp(`${leader}\\s+AWAY`), `that ${leader} is away`);
-  await picture('leader-killed');
+  await inspect('leader-killed');
   await contest(`the kill of ${leader}`);
   chain.height += FAR_ABOVE;
   await shows(/NO VOTES for page-1: its votes are refused[\s\S]*was refused: /, 'that the votes are refused');
-  const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
-  if (overflow > 0) fail(`with a silence, the page is ${overflow} pixels too wide`);
-  await picture('all-refused');
-  if ((await browser.evaluate('window.isStillThere')) !== true) fail('the page was loaded again');
+  await inspect('all-refused');
+  check('the page was not loaded again', await browser.evaluate('window.isStillThere'));
   checkNone('the browser has no complaint', browser.complaints);
   await cluster.kill(shown);
   await shows(/This cosigner does not answer/, 'that its own cosigner does not answer');

@@ -1,77 +1,55 @@
 // The page with many chains. The server is the real one, and the status is made up.
 
 import { createHttpServer, createMetrics } from '@quorumsign/daemon/status';
-import { sleep } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { ACTIVE, agreeing, judged } from '../support/judged-status.mjs';
+import { checkNone } from '../support/suite.mjs';
+import { until } from '../support/until.mjs';
 
-const LOOKS_MAX = 300;
-const LOOK_MS = 100;
 /** Nothing is too wide, and the first chain is on the first screen. */
 const FITS =
   "document.documentElement.scrollWidth <= innerWidth && document.querySelector('tbody tr')?.getBoundingClientRect().bottom < 600";
 
-/** @returns the problems */
-export async function lookAtTable(browser, { widths, picture }) {
-  const problems = [];
-  const shows = async (what, expression) => {
-    for (let looks = 0; looks < LOOKS_MAX; looks++) {
-      if ((await browser.evaluate(expression)) === true) return;
-      await sleep(LOOK_MS);
-    }
-    problems.push(`the page does not show ${what}`);
-  };
+export async function lookAtTable({ browser, widths, inspect }) {
   let status = fleetStatus(1);
-  const metrics = createMetrics({ processMetrics: false });
   const server = await createHttpServer({
     listen: '127.0.0.1:0',
     status: () => judged(status),
     others: async () => agreeing(status),
-    metrics,
+    metrics: createMetrics({ processMetrics: false }),
   });
-  try {
-    for (const [count, isBadDay] of [60, 256].flatMap((each) => [
-      [each, false],
-      [each, true],
-    ])) {
-      status = fleetStatus(count, { isBadDay });
-      for (const width of widths) {
-        const name = `${count}-chains-${isBadDay ? 'bad' : 'good'}-${width}`;
-        await browser.open(`http://${server.address}/?${name}`, width);
-        await shows(
-          name,
-          `location.search === '?${name}' && document.querySelectorAll('tbody tr').length === ${count}`,
-        );
-        await shows(
-          `the right chain first in ${name}`,
-          `document.querySelector('tbody a').text === 'chain-${isBadDay ? 8 : 0}'`,
-        );
-        const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
-        if (overflow > 0) problems.push(`${name}: the page is ${overflow} pixels too wide`);
-        await shows(`that it fits a phone, and 60 chains: ${name}`, FITS);
-        if (count === 60) await picture(name);
-      }
+  stopAtEnd(server);
+  const shows = (expression) => until(expression, async () => (await browser.evaluate(expression)) === true);
+  const showsAtEachWidth = async (name, ...expressions) => {
+    for (const width of widths) {
+      // The query tells this page from the one before, which stays until this one is loaded.
+      const query = `?${name}-${width}`;
+      await browser.open(`http://${server.address}/${query}`, width);
+      await shows([`location.search === '${query}'`, FITS, ...expressions].join(' && '));
+      await inspect(`${name}-${width}`);
     }
-    await browser.evaluate("document.querySelector('tbody a').click()");
-    await shows('one chain in full', "document.querySelectorAll('#chain[open] .strip i').length === 100");
-    for (const [name, [headline, state]] of Object.entries(badDays()))
-      for (const width of widths) {
-        status = state;
-        await browser.open(`http://${server.address}/?${name}${width}`, width);
-        await shows(
-          name,
-          `location.search === '?${name}${width}' && headline.innerText.startsWith('${headline}') && ${FITS} && !document.querySelector('img')`,
-        );
-        await picture(`${name}-${width}`);
-      }
-    await browser.evaluate("document.querySelector('#cosigners summary').click()");
-    status = fleetStatus(3);
-    await shows('open details after a refresh', "headline.innerText.startsWith('signs') && cosigners.open");
-    await browser.open('about:blank', widths[0]);
-  } finally {
-    await server.stop();
+  };
+  for (const count of [60, 256])
+    for (const isBadDay of [false, true]) {
+      status = fleetStatus(count, { isBadDay });
+      await showsAtEachWidth(
+        `${count}-chains-${isBadDay ? 'bad' : 'good'}`,
+        `document.querySelectorAll('tbody tr').length === ${count}`,
+        `document.querySelector('tbody a').text === 'chain-${isBadDay ? 8 : 0}'`,
+      );
+    }
+  await browser.evaluate("document.querySelector('tbody a').click()");
+  await shows("document.querySelectorAll('#chain[open] .strip i').length === 100");
+  for (const [name, [headline, state]] of Object.entries(badDays())) {
+    status = state;
+    await showsAtEachWidth(name, `headline.innerText.startsWith('${headline}')`, "!document.querySelector('img')");
   }
-  return problems;
+  // Details that the reader has opened stay open when the page refreshes itself.
+  await browser.evaluate("document.querySelector('#cosigners summary').click()");
+  status = fleetStatus(3);
+  await shows("headline.innerText.startsWith('signs') && cosigners.open");
+  checkNone('the browser has no complaint', browser.complaints);
 }
 
 /** @returns {Record<string, [headline: string, status: import('@quorumsign/daemon/status').StatusJson]>} */

@@ -1,8 +1,11 @@
 // Real clusters vote side by side under one Prometheus. After a healthy stretch, one of them is
 // restarted and each other one gets a fault. The seconds until each alert are reported, not judged.
 
+import { equal, match } from 'node:assert/strict';
 import { Checker } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { check, checkNone, onEnd, pass } from '../support/suite.mjs';
 import { untilWithin } from '../support/until.mjs';
 import { Validator } from '../support/validator.mjs';
 import { Prometheus, SCRAPE_SECONDS } from './prometheus.mjs';
@@ -17,53 +20,7 @@ const THREE = ['alpha', 'beta', 'gamma'];
 const TWO = ['alpha', 'beta'];
 const until = untilWithin(180_000, 500);
 
-/** A cluster, and a node that asks for a vote each second. */
-class Voting {
-  /** Added to each height. */
-  above = 0n;
-  isAsking = true;
-  #isStopped = false;
-  #loop;
-
-  constructor(chainId) {
-    this.chainId = chainId;
-    this.validator = new Validator({ chainId, sentries: 1, checker: new Checker() });
-  }
-
-  async start(names) {
-    this.cluster = await Cluster.create({ chainId: this.chainId, names, nodes: await this.validator.start() });
-    await this.cluster.startAll();
-    this.address = (await this.cluster.status(names[0])).chains[0].address;
-  }
-
-  /** Call it when all clusters are ready. While so many start, a request may reach its deadline. */
-  vote() {
-    this.#loop = (async () => {
-      for (let height = 1n; !this.#isStopped; height++) {
-        if (this.isAsking) await this.validator.vote('precommit', height + this.above);
-        await sleep(BLOCK_MS);
-      }
-    })();
-  }
-
-  kill(names = this.cluster.names) {
-    return Promise.all(names.map((name) => this.cluster.kill(name)));
-  }
-
-  async stop() {
-    this.#isStopped = true;
-    await this.validator.stop();
-    await this.#loop;
-    await this.cluster?.stop();
-  }
-}
-
-/**
- * The first one is on the chain of the healthy cluster, so only the validator tells them apart.
- *
- * @type {{ name: string, chainId: string, names: string[], cause: string,
- *   fault(voting: Voting, prometheus: Prometheus): unknown }[]}
- */
+/** `chainId`: the first is on the chain of the healthy cluster, so only the validator tells them apart. */
 const FAULTS = [
   {
     name: 'every vote is refused',
@@ -72,114 +29,94 @@ const FAULTS = [
     cause: 'refused',
     fault: (voting) => Object.assign(voting, { above: FAR_ABOVE }),
   },
-  {
-    name: 'the quorum is lost',
-    chainId: 'quorum-1',
-    names: TWO,
-    cause: 'no-quorum',
-    fault: (voting) => voting.kill(['beta']),
-  },
-  {
-    name: 'the node is gone',
-    chainId: 'gone-1',
-    names: TWO,
-    cause: 'no-node',
-    fault: (voting) => voting.validator.stop(),
-  },
-  {
-    name: 'the node stops asking',
-    chainId: 'stuck-1',
-    names: TWO,
-    cause: 'not-asked',
-    fault: (voting) => Object.assign(voting, { isAsking: false }),
-  },
+  { name: 'the quorum is lost', cause: 'no-quorum', fault: ({ cluster }) => cluster.kill('beta') },
+  { name: 'the node is gone', cause: 'no-node', fault: ({ validator }) => validator.stop() },
+  { name: 'the node stops asking', cause: 'not-asked', fault: (voting) => Object.assign(voting, { isAsking: false }) },
   {
     name: 'all cosigners are dead',
-    chainId: 'dead-1',
-    names: TWO,
     cause: 'all-down',
-    fault: (voting) => voting.kill(),
+    fault: ({ cluster }) => Promise.all(cluster.names.map((name) => cluster.kill(name))),
   },
   {
     name: 'all targets are gone',
-    chainId: 'removed-1',
-    names: TWO,
     cause: 'all-down',
     // The cosigners run on, so no scrape fails that could give the rule a hint.
-    fault: (voting, prometheus) => prometheus.setTargets(voting.address, []),
+    fault: ({ address }, prometheus) => prometheus.setTargets(address, []),
   },
 ];
 
-/**
- * @param {string} program - Prometheus
- * @returns {Promise<string[]>} what went wrong
- */
+/** @param {string} program - Prometheus */
 export async function runScenarios(program) {
-  const prometheus = new Prometheus();
-  const healthy = new Voting('shared-1');
-  const faulty = FAULTS.map(({ chainId }) => new Voting(chainId));
-  const all = [healthy, ...faulty];
-  try {
-    await prometheus.start(program);
-    // All must have ended before any is stopped, or a late one would leave its processes behind.
-    const starts = await Promise.allSettled(all.map((voting, at) => voting.start(FAULTS[at - 1]?.names ?? THREE)));
-    for (const each of starts) if (each.status === 'rejected') throw each.reason;
-    for (const voting of all) {
-      voting.vote();
-      // One cluster has a job for each cosigner, and all others share one.
-      const jobOf = (name) => (voting === healthy ? `healthy-${name}` : 'signers');
-      prometheus.setTargets(
-        voting.address,
-        [...voting.cluster.httpPorts].map(([name, port]) => ({ port, job: jobOf(name) })),
-      );
-    }
-    const cosigners = all.flatMap(({ cluster }) => cluster.names).length;
-    const scraped = () => prometheus.query('quorumsign_ready == 1').catch(() => []);
-    await Promise.all([
-      until('every cosigner to be scraped', async () => (await scraped()).length === cosigners),
-      sleep(HEALTHY_MS),
-    ]);
-    const problems = await fired(prometheus, 'a healthy stretch', ['']);
-    console.log(`with a scrape every ${SCRAPE_SECONDS} s:`);
-    const [, ...found] = await Promise.all([
-      restart(healthy),
-      ...FAULTS.map((each, at) => untilAlert(each, faulty[at], prometheus)),
-    ]);
-    problems.push(...found.flat());
-    // Commands take a lot of the machine, so they run when no time is measured.
-    for (const [at, each] of FAULTS.entries()) {
-      problems.push(...(await shown(each, faulty[at])));
-      faulty[at].above = 0n;
-    }
-    await until(
-      'the alert to end with the refusals',
-      async () => (await prometheus.query(alertOf(faulty[0], 'refused'))).length === 0,
-    );
-    problems.push(
-      ...(await fired(prometheus, 'a rolling restart', [`validator="${healthy.address}"`, 'job=~"healthy-.*"'])),
-    );
-    const pages = await prometheus.query('count_over_time(ALERTS{alertstate="firing", severity="critical"}[1h])');
-    console.log(`${FAULTS.length} faults: ${pages.length} pages`);
-    if (pages.length !== FAULTS.length) problems.push(`not one page for each fault: ${JSON.stringify(pages)}`);
-    return [...problems, ...(await prometheus.brokenRules())];
-  } finally {
-    await Promise.all([prometheus.stop(), ...all.map((voting) => voting.stop())]);
+  const prometheus = stopAtEnd(new Prometheus());
+  await prometheus.start(program);
+  const all = await Promise.all([
+    startCluster({ chainId: 'shared-1', names: THREE }),
+    ...FAULTS.map((fault, at) => startCluster({ chainId: `fault-${at}`, names: TWO, ...fault })),
+  ]);
+  const [healthy, ...faulty] = all;
+  for (const voting of all) {
+    // While so many clusters start, a request may reach its deadline. So none votes until all are ready.
+    keepVoting(voting);
+    // One cluster has a job for each cosigner, and all others share one.
+    const jobOf = (name) => (voting === healthy ? `healthy-${name}` : 'signers');
+    const targets = [...voting.cluster.httpPorts].map(([name, port]) => ({ port, job: jobOf(name) }));
+    prometheus.setTargets(voting.address, targets);
+  }
+  const cosigners = all.flatMap(({ names }) => names).length;
+  const scraped = () => prometheus.query('quorumsign_ready == 1').catch(() => []);
+  await Promise.all([
+    until('every cosigner to be scraped', async () => (await scraped()).length === cosigners),
+    sleep(HEALTHY_MS),
+  ]);
+  checkNone('a healthy stretch raises no alert', await fired(prometheus, ''));
+
+  console.log(`with a scrape every ${SCRAPE_SECONDS} s:`);
+  await Promise.all([restart(healthy), ...faulty.map((voting) => untilAlert(voting, prometheus))]);
+  // Commands take a lot of the machine, so they run when no time is measured.
+  for (const voting of faulty) {
+    await assertShown(voting);
+    voting.above = 0n;
+  }
+  await until('the alert to end with the refusals', async () => !(await isAlerting(faulty[0], prometheus)));
+  for (const matcher of [`validator="${healthy.address}"`, 'job=~"healthy-.*"'])
+    checkNone(`a rolling restart raises no alert with ${matcher}`, await fired(prometheus, matcher));
+  const pages = await fired(prometheus, 'severity="critical"');
+  check('there is one page for each fault', pages.length === FAULTS.length, pages);
+  checkNone('no rule is broken', await prometheus.brokenRules());
+}
+
+/** In its result, `above` is added to each height. */
+async function startCluster(scenario) {
+  const { chainId, names } = scenario;
+  const validator = stopAtEnd(new Validator({ chainId, sentries: 1, checker: new Checker() }));
+  const cluster = stopAtEnd(await Cluster.create({ chainId, names, nodes: await validator.start() }));
+  await cluster.startAll();
+  const { address } = (await cluster.status(names[0])).chains[0];
+  return { ...scenario, validator, cluster, address, above: 0n, isAsking: true };
+}
+
+async function keepVoting(voting) {
+  const ended = new AbortController();
+  onEnd(() => ended.abort());
+  for (let height = 1n; !ended.signal.aborted; height++) {
+    if (voting.isAsking) await voting.validator.vote('precommit', height + voting.above);
+    await sleep(BLOCK_MS);
   }
 }
 
-function alertOf({ chainId, address }, cause) {
+async function isAlerting({ chainId, address, cause }, prometheus) {
   // A lost quorum is one page for the cluster, and none for each chain.
-  if (cause === 'no-quorum') return 'ALERTS{alertstate="firing", alertname="QuorumsignCannotSign", job="signers"}';
-  return `ALERTS{alertstate="firing", severity="critical", chain="${chainId}", validator="${address}", cause="${cause}"}`;
+  const matchers =
+    cause === 'no-quorum'
+      ? 'alertname="QuorumsignCannotSign", job="signers"'
+      : `severity="critical", chain="${chainId}", validator="${address}", cause="${cause}"`;
+  return (await prometheus.query(`ALERTS{alertstate="firing", ${matchers}}`)).length > 0;
 }
 
-/** @returns a problem for each alert with one of these labels that has ever fired */
-async function fired(prometheus, what, matchers) {
-  const found = await prometheus.query(
-    matchers.map((each) => `count_over_time(ALERTS{alertstate="firing", ${each}}[1h])`).join(' or '),
-  );
-  console.log(`${what}: ${found.length} alerts`);
-  return found.map((labels) => `${what} fired ${JSON.stringify(labels)}`);
+/** @returns each alert with this label that has ever fired */
+async function fired(prometheus, matcher) {
+  const found = await prometheus.query(`count_over_time(ALERTS{alertstate="firing", ${matcher}}[1h])`);
+  return found.map((labels) => JSON.stringify(labels));
 }
 
 /** Each cosigner stays away for long enough to miss a scrape. The leader is the last, as in `cluster apply`. */
@@ -197,38 +134,24 @@ async function restart({ cluster }) {
   }
 }
 
-async function untilAlert({ name, cause, fault }, voting, prometheus) {
+async function untilAlert(voting, prometheus) {
+  const { name, cause, fault } = voting;
   const startMs = performance.now();
   await fault(voting, prometheus);
-  try {
-    await until(`a critical alert (${cause})`, async () => (await prometheus.query(alertOf(voting, cause))).length > 0);
-  } catch (error) {
-    return [`${name}: ${error.message}`];
-  }
-  console.log(`${name}: critical alert (${cause}) after ${Math.round((performance.now() - startMs) / 1000)} s`);
-  return [];
+  await until(`a critical alert (${cause}), because ${name}`, () => isAlerting(voting, prometheus));
+  pass(`${name}: critical alert (${cause}) after ${Math.round((performance.now() - startMs) / 1000)} s`);
 }
 
-/** @returns where `status`, the page or `doctor` of a cosigner does not name the silence */
-async function shown({ name, cause }, { cluster, chainId }) {
-  if (cause === 'all-down') {
-    if (cluster.processes.size > 0) return [];
-    const { status, stdout } = await cluster.runBeside('alpha', 'doctor');
-    return status === 2 && stdout.includes(`NO VOTES for ${chainId}`) ? [] : [`${name}: doctor says ${stdout}`];
+/** The page, `status` and `doctor` must name the silence. Where all cosigners are dead, only `doctor` can. */
+async function assertShown({ cause, cluster, chainId }) {
+  if (cause === 'all-down' && cluster.processes.size > 0) return;
+  for (const name of cluster.processes.keys()) {
+    const hasCause = async () => (await cluster.status(name))?.chains[0].silence?.cause === cause;
+    await cluster.until(hasCause, `${name} to say ${cause}`);
+    match(await (await fetch(`http://127.0.0.1:${cluster.httpPorts.get(name)}/`)).text(), /No new signature/);
   }
-  const problems = [];
-  for (const cosigner of cluster.processes.keys()) {
-    await cluster.until(
-      async () => (await cluster.status(cosigner))?.chains[0].silence?.cause === cause,
-      `${cosigner} to say ${cause}`,
-    );
-    const page = await (await fetch(`http://127.0.0.1:${cluster.httpPorts.get(cosigner)}/`)).text();
-    if (!page.includes('No new signature')) problems.push(`${name}: the page of ${cosigner} shows no silence`);
-  }
-  const status = await cluster.must('alpha', 'status');
-  if (!status.includes('NO VOTES  No new signature')) problems.push(`${name}: status says ${status}`);
-  const doctor = await cluster.runBeside('alpha', 'doctor');
-  if (doctor.status !== 2 || !doctor.stdout.includes('No new signature'))
-    problems.push(`${name}: doctor says ${doctor.stdout}`);
-  return problems;
+  if (cause !== 'all-down') match(await cluster.must('alpha', 'status'), /NO VOTES {2}No new signature/);
+  const { status, stdout } = await cluster.runBeside('alpha', 'doctor');
+  equal(status, 2, stdout);
+  match(stdout, cause === 'all-down' ? new RegExp(`NO VOTES for ${chainId}`) : /No new signature/);
 }
