@@ -6,7 +6,7 @@ import { equal, notEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Periods } from '../support/chain/periods.mjs';
-import { dialled, onChain } from '../support/chain/served-row.mjs';
+import { onChain } from '../support/chain/served-row.mjs';
 import { changeMembers, sharesOf } from '../support/members.mjs';
 
 const CHANGES = [
@@ -23,7 +23,7 @@ const ORDER = 2n ** 252n + 27742317777372353535851937790883648493n;
  * @returns what the table shows
  */
 export function changed({ program, commit, missedMax, keep }) {
-  return onChain({ program, commit, connect: dialled('tcp'), keep }, async (net, cluster) => {
+  return onChain({ program, commit, keep }, async (net, cluster) => {
     const periods = new Periods([{ net, commit, missedMax }]);
     const before = ['alpha', 'beta'].map((name) => shareOf(cluster, name, '', net.chainId));
     for (const { what, lost, ...change } of CHANGES) {

@@ -5,21 +5,15 @@ import { refreshed } from './refreshed-row.mjs';
 import { runRows } from './run-rows.mjs';
 import { allKilled, killed, withdrawn } from './steps-row.mjs';
 
-function row(what, minutesMax, run) {
-  return {
-    name: `0.38.25 tcp ${what}`,
-    version: '0.38.25',
-    transport: 'tcp',
-    program: 'CometBFT 0.38.25',
-    limitMs: minutesMax * 60_000,
-    run,
-  };
-}
+const ROWS = [
+  ['0.38.25 tcp liars', liars, { secondsMax: 6 * 60 }],
+  ...['alpha', 'beta', 'gamma', 'newcomer', 'leaver'].map((who) => [
+    `0.38.25 tcp each step, ${who} killed`,
+    killed(who),
+  ]),
+  ['0.38.25 tcp each step, all killed', allKilled],
+  ['0.38.25 tcp each step, withdrawn', withdrawn],
+  ['0.38.25 tcp refreshes for an hour', refreshed, { refreshes: 180, secondsMax: 70 * 60 }],
+];
 
-await runRows([
-  row('liars', 6, liars),
-  ...['alpha', 'beta', 'gamma', 'newcomer', 'leaver'].map((who) => row(`each step, ${who} killed`, 30, killed(who))),
-  row('each step, all killed', 30, allKilled),
-  row('each step, withdrawn', 30, withdrawn),
-  row('refreshes for an hour', 70, (each) => refreshed({ ...each, refreshes: 180 })),
-]);
+await runRows(ROWS, () => ({ node: 'CometBFT 0.38.25', secondsMax: 30 * 60 }));

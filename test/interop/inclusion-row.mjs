@@ -3,12 +3,9 @@
 // chain is read a second time here, from another node and with none of the product's code.
 
 import { deepEqual, equal, match, ok } from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { SENTRIES } from '../support/chain/net.mjs';
-import { FIRST, onNet, WARM_UP_MS_MAX } from '../support/chain/served-row.mjs';
-import { configure } from '../support/chain/settings.mjs';
-import { Cluster, HEIGHT_JUMP } from '../support/cluster.mjs';
+import { clusterFor, FIRST, onNet, WARM_UP_MS_MAX } from '../support/chain/served-row.mjs';
 
 const [NODE, UNUSED_NODE] = SENTRIES;
 const ENDPOINTS = [1, 2];
@@ -41,7 +38,7 @@ export function inclusion({ program, keep, canLeave }) {
     await pass(net, DOWN_HEIGHTS);
     // A node that waits neither for the proposal nor for the last prevote precommits nil.
     const hasty = { 'consensus.timeout_propose': '1ms', 'consensus.timeout_prevote': '1ms' };
-    configure(join(net.home(NODE), 'config', 'config.toml'), { ...hasty, 'consensus.timeout_commit': '300ms' });
+    net.configure(NODE, { ...hasty, 'consensus.timeout_commit': '300ms' });
     await net.start([NODE]);
     const nil = await untilLetter(net, 'n');
     const outside = canLeave ? await leave(net) : undefined;
@@ -61,7 +58,7 @@ export function inclusion({ program, keep, canLeave }) {
     await expectExplained(cluster, 'alpha', last + 1000, /^not known.*has no commit of height/);
     await explainOld(net, cluster, chain);
     const missed = [...chain].filter((letter) => letter === 'm').length;
-    return { good: net.ended.length === 0, problems: net.ended, heights: last, missed };
+    return { problems: net.ended, heights: last, missed };
   });
 }
 
@@ -70,10 +67,8 @@ async function createCluster(net) {
   const address = net.signerAddress(NODE, 'tcp');
   net.setSigner(NODE, address);
   const more = ENDPOINTS.flatMap((at) => ['--rpc', net.rpcUrl(at)]);
-  const { chainId, keyFile } = net;
-  const cluster = await Cluster.create({ chainId, nodes: [address], keyFile, heightJump: HEIGHT_JUMP, more });
-  const file = join(cluster.home('gamma'), 'quorumsign.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^ +rpc: .*\n/m, ''));
+  const cluster = await clusterFor(net, { nodes: [address], more });
+  cluster.configure(/^ +rpc: .*\n/m, '', ['gamma']);
   return cluster;
 }
 

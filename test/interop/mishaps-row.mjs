@@ -4,11 +4,12 @@
 
 import { deepEqual, equal, match } from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { FIRST, listenForSigner, onChain } from '../support/chain/served-row.mjs';
-import { Cluster, freePorts, HEIGHT_JUMP } from '../support/cluster.mjs';
+import { clusterFor, FIRST, listenForSigner, onChain } from '../support/chain/served-row.mjs';
+import { Cluster, freePorts } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { refreshShares, sharesOf } from '../support/members.mjs';
 import { fromDebian, installOnce } from '../support/programs.mjs';
 import { Move, passphraseFlags } from './move.mjs';
@@ -34,67 +35,30 @@ export function mishaps({ program, keep }) {
 
 async function connect(net) {
   const lock = passphraseFlags(net);
-  const cluster = await Cluster.create({
-    chainId: net.chainId,
-    nodes: listenForSigner(net),
-    keyFile: net.keyFile,
-    keyFlags: ['--never-signed', ...lock],
-    heightJump: HEIGHT_JUMP,
-  });
+  const cluster = await clusterFor(net, { nodes: listenForSigner(net), keyFlags: ['--never-signed', ...lock] });
   cluster.startFlags = lock;
   return cluster;
 }
 
 /** The other cluster has the same name, and a cosigner delta. Only its keys differ. */
 async function refuseStrangers(cluster, chainId) {
-  const other = await Cluster.create({ chainId, names: ['alpha', 'beta', 'delta'] });
-  try {
-    await other.startAll();
-    const theirs = join(other.directory, 'change.json');
-    await other.must('alpha', 'members', 'change', '--threshold', '3', '--out', theirs);
-    for (const name of other.names) await other.kill(name);
-    await refused(
-      cluster,
-      'a change of another cluster',
-      /REFUSED: the change starts from other members/,
-      'apply',
-      theirs,
-      '--yes',
-    );
-    await refuseForeignCertificate(cluster, other);
-  } finally {
-    await other.stop();
-  }
+  const other = stopAtEnd(await Cluster.create({ chainId, names: ['alpha', 'beta', 'delta'] }));
+  await other.startAll();
+  const theirs = join(other.directory, 'change.json');
+  await other.must('alpha', 'members', 'change', '--threshold', '3', '--out', theirs);
+  for (const name of other.names) await other.kill(name);
+  await assertRefused(cluster, /REFUSED: the change starts from other members/, 'apply', theirs, '--yes');
+  await refuseForeignCertificate(cluster, other);
 }
 
 async function refuseForeignCertificate(cluster, other) {
-  const [peer, http] = await freePorts(2);
+  const [peer, http] = (await freePorts(2)).map((port) => `delta=127.0.0.1:${port}`);
   const [file, homes] = [join(cluster.directory, 'change.json'), join(cluster.directory, 'new')];
   const members = cluster.names;
-  await cluster.must(
-    'alpha',
-    'members',
-    'change',
-    '--remove',
-    'gamma',
-    '--add',
-    `delta=127.0.0.1:${peer}`,
-    '--out',
-    file,
-  );
-  const sha256 = createHash('sha256').update(readFileSync(file)).digest('hex');
-  const admit = [
-    'admit',
-    file,
-    '--sha256',
-    sha256,
-    '--out',
-    homes,
-    '--plaintext-shares',
-    '--http',
-    `delta=127.0.0.1:${http}`,
-  ];
-  await refused(cluster, 'a foreign authority', /do not trust the CA/, ...admit, '--ca', join(other.out, 'ca'));
+  await cluster.must('alpha', 'members', 'change', '--remove', 'gamma', '--add', peer, '--out', file);
+  const sha256 = hash('sha256', readFileSync(file));
+  const admit = ['admit', file, '--sha256', sha256, '--out', homes, '--plaintext-shares', '--http', http];
+  await assertRefused(cluster, /do not trust the CA/, ...admit, '--ca', join(other.out, 'ca'));
   await cluster.must('alpha', 'members', ...admit, '--ca', join(cluster.out, 'ca'));
   cluster.adopt('delta', join(homes, 'delta'));
   cpSync(join(other.home('delta'), 'tls'), join(cluster.home('delta'), 'tls'), { recursive: true });
@@ -132,9 +96,8 @@ async function killInTheMiddle(cluster, net) {
 async function openBackup(cluster, chainId) {
   const key = join(cluster.directory, 'alpha-backup.key');
   age('age-keygen', '-o', key);
-  const config = join(cluster.home('alpha'), 'quorumsign.yaml');
   const setting = `keys: { backup: [${age('age-keygen', '-y', key).stdout.trim()}] }`;
-  writeFileSync(config, readFileSync(config, 'utf8').replace(/^keys: .*$/m, setting));
+  cluster.configure(/^keys: .*$/m, setting, ['alpha']);
   await cluster.must('alpha', 'config', 'reload');
   cpSync(cluster.home('gamma'), oldHome(cluster), { recursive: true, filter: (path) => !path.endsWith('.sock') });
   const epoch = await refreshShares(cluster);
@@ -161,9 +124,9 @@ async function copyOldHomeBack(cluster) {
 }
 
 /** Runs `members …` on alpha, which must refuse it with these words. */
-async function refused(cluster, what, words, ...args) {
+async function assertRefused(cluster, words, ...args) {
   const { status, stderr } = await cluster.runBeside('alpha', 'members', ...args);
-  console.log(`   ${what}: exit ${status}, ${stderr.trim()}`);
+  console.log(`   members ${args[0]}: exit ${status}, ${stderr.trim()}`);
   match(stderr, words);
 }
 

@@ -5,7 +5,7 @@
 import { equal } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { faultsOf, judge } from '../support/chain/outcome.mjs';
+import { faultsOf, judge, outcomeOf } from '../support/chain/outcome.mjs';
 
 /** timeout_commit: the node's default. */
 export const COMMIT = '1s';
@@ -87,18 +87,10 @@ export class Move {
 
   /** What the table shows. It counts the heights that were missed between turns too. */
   async outcome() {
-    const { missed, ...judged } = await this.#judge(this.#first, this.#last);
-    console.log(`   in all: heights ${this.#first} to ${this.#last}, ${inWords(missed)}`);
+    const judged = await this.#judge(this.#first, this.#last);
+    console.log(`   in all: heights ${this.#first} to ${this.#last}, ${inWords(judged.missed)}`);
     // Rounds fail while nobody signs. Each turn has counted its own.
-    const problems = [...this.#problems, ...faultsOf({ ...judged, failedByOurs: [] }, this.#net)];
-    return {
-      good: problems.length === 0,
-      problems,
-      heights: this.#last - this.#first + 1,
-      missed: missed.length,
-      evidence: judged.evidence.length,
-      longestGapMs: judged.longestGapMs,
-    };
+    return outcomeOf(judged, [...this.#problems, ...faultsOf({ ...judged, failedByOurs: [] }, this.#net)]);
   }
 
   async #turn(who) {

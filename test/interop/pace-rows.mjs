@@ -66,8 +66,7 @@ function row({ program, keep }, commit, day) {
       ...faultsOf(outcome, net),
     ];
     const { missed, evidence, longestGapMs } = outcome;
-    const good = problems.length === 0;
-    return { good, problems, heights: count, missed: missed.length, evidence: evidence.length, longestGapMs };
+    return { problems, heights: count, missed: missed.length, evidence: evidence.length, longestGapMs };
   });
 }
 

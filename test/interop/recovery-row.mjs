@@ -4,7 +4,7 @@
 
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { faultsOf, judge } from '../support/chain/outcome.mjs';
+import { flawless, judge, outcomeOf } from '../support/chain/outcome.mjs';
 import { dialled, FIRST, onChain } from '../support/chain/served-row.mjs';
 import { changeMembers } from '../support/members.mjs';
 import { rpcFlags } from './standby-rows.mjs';
@@ -32,8 +32,7 @@ export function recovery({ program, keep }) {
       cluster.must('alpha', 'recover', '--yes', ...answers),
       cluster.must('beta', 'recover', '--yes'),
     ]);
-    for (const name of cluster.names) cluster.start(name);
-    await cluster.untilReady(...cluster.names);
+    await cluster.startAll();
     const readySeconds = (performance.now() - lostMs) / 1000;
 
     const back = (await net.height()) + BACK_AFTER;
@@ -41,15 +40,8 @@ export function recovery({ program, keep }) {
     await changeMembers(cluster, { renewed: ['gamma'] });
     const last = (await net.height()) + CHECKED;
     await net.untilHeight(last + 1, (CHECKED + 1) * HEIGHT_MS_MAX);
-    const { missed, ...judged } = await judge(net, FIRST, last);
-    console.log(`   ready ${readySeconds.toFixed(0)} s after the loss; heights ${missed.join(', ')} missed`);
-    const problems = [
-      ...missed.flatMap((height) => (height >= back ? `missed height ${height}, after the recovery` : [])),
-      ...judged.evidence,
-      ...judged.conflicts,
-      ...faultsOf(await judge(net, back, last), net),
-    ];
-    const heights = last - FIRST + 1;
-    return { good: problems.length === 0, problems, heights, missed: missed.length, evidence: judged.evidence.length };
+    const all = await judge(net, FIRST, last);
+    console.log(`   ready ${readySeconds.toFixed(0)} s after the loss; heights ${all.missed.join(', ')} missed`);
+    return outcomeOf(all, [...all.evidence, ...flawless(await judge(net, back, last), net).problems]);
   });
 }

@@ -6,12 +6,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { useTestBuild } from '../chaos/machines.mjs';
 import { SENTRIES } from '../support/chain/net.mjs';
-import { judge } from '../support/chain/outcome.mjs';
-import { FIRST, onNet, WARM_UP_MS_MAX } from '../support/chain/served-row.mjs';
-import { Cluster, HEIGHT_JUMP, sleep } from '../support/cluster.mjs';
+import { judge, totalOf } from '../support/chain/outcome.mjs';
+import { clusterFor, FIRST, onNet, WARM_UP_MS_MAX } from '../support/chain/served-row.mjs';
+import { sleep } from '../support/cluster.mjs';
 import { RelayProcess } from '../support/relay.mjs';
+import { until } from '../support/until.mjs';
 import { COMMIT, Move } from './move.mjs';
-import { replace } from './rotation-row.mjs';
+import { replace, withNextKey } from './rotation-row.mjs';
 import { resume, standBy } from './standby-rows.mjs';
 
 const [NODE, OTHER_NODE] = SENTRIES;
@@ -23,7 +24,7 @@ export function relayed({ check = undefined, ...chain }) {
     cluster.processes.get(asks).kill('SIGSTOP');
     await move.signedByUs(`${asks} is frozen`);
     cluster.processes.get(asks).kill('SIGCONT');
-    equal(await check?.(net, (await net.height()) - 1), undefined);
+    await check?.(net, (await net.height()) - 1);
     const outcome = await move.outcome();
     await net.end(`node${NODE}`);
     net.launch(`node${NODE}`, net.program, 'start', '--home', net.home(NODE));
@@ -55,13 +56,7 @@ export function relayedLiar(chain) {
 
 /** Two rotations. At the second, the cosigner that the relay asks is frozen in the old key's last height. */
 export function relayedRotation({ hasRpc, ...chain }) {
-  const prepare = (cluster, net) => {
-    const more = `    nextKey: generate\n${hasRpc ? `    rpc: ["${net.rpcUrl(1)}"]\n` : ''}`;
-    for (const name of cluster.names) {
-      const file = join(cluster.home(name), 'quorumsign.yaml');
-      writeFileSync(file, readFileSync(file, 'utf8').replace(/^ {2}- chainId: .*\n/m, `$&${more}`));
-    }
-  };
+  const prepare = (cluster, net) => withNextKey(cluster, net, hasRpc);
   return onRelayedChain({ ...chain, prepare, commit: hasRpc ? '1500ms' : '3s' }, async ({ net, cluster, relay }) => {
     const ofChain = ['--chain-id', net.chainId];
     const outcomes = [];
@@ -83,7 +78,7 @@ export function relayedRotation({ hasRpc, ...chain }) {
         await cluster.must(name, 'keys', 'remove', ...ofChain, '--address', old.address, '--yes');
       old = next;
     }
-    return outcomes.find(({ good }) => !good) ?? outcomes[1];
+    return totalOf(outcomes);
   });
 }
 
@@ -103,7 +98,7 @@ export function relayedMove({ signer, ...chain }) {
     };
     await startNodes();
     // It gives up after a second of refused dials.
-    await untilListening(net);
+    await until('the node to listen', () => net.log(NODE).includes('SignerListener'));
     net.launch('signer', signer, ...args);
     await move.untilSigned();
     const cluster = await standBy(net, adopt, net.keyFile, [relay.address]);
@@ -130,17 +125,10 @@ export function relayedMove({ signer, ...chain }) {
   });
 }
 
-async function untilListening(net) {
-  for (let tries = 0; tries < 600 && !net.log(NODE).includes('SignerListener'); tries++) await sleep(50);
-}
-
 /** `prepare` changes the homes before the start. `command`: the cosigners' program. */
 function onRelayedChain({ prepare = undefined, command = undefined, ...chain }, use) {
   return onRelayedNet(chain, async ({ net, adopt, relay, startNodes }) => {
-    const { chainId, keyFile } = net;
-    const cluster = adopt(
-      await Cluster.create({ chainId, keyFile, command, nodes: [relay.address], heightJump: HEIGHT_JUMP }),
-    );
+    const cluster = adopt(await clusterFor(net, { command, nodes: [relay.address] }));
     prepare?.(cluster, net);
     await relay.serve(cluster);
     await cluster.startAll();

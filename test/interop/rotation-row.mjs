@@ -4,9 +4,7 @@
 // cosigner that it has asked nothing yet. No height may be missed.
 
 import { equal, match } from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { faultsOf, judge } from '../support/chain/outcome.mjs';
+import { flawless, judge, totalOf } from '../support/chain/outcome.mjs';
 import { dialled, eachServed, FIRST, onChain, WARM_UP_MS_MAX } from '../support/chain/served-row.mjs';
 
 /** A change of the validators in a block counts so many heights later. */
@@ -16,36 +14,23 @@ const POLL_MS = 5;
 
 /** @param hasRpc - false: the operator gives the height, which takes a command's start within one block */
 export function rotation({ hasRpc, ...chain }) {
-  const connect = async (net) => {
-    const cluster = await dialled('tcp')(net);
-    const more = `    nextKey: generate\n${hasRpc ? `    rpc: ["${net.rpcUrl(1)}"]\n` : ''}`;
-    for (const name of cluster.names) {
-      const file = join(cluster.home(name), 'quorumsign.yaml');
-      writeFileSync(file, readFileSync(file, 'utf8').replace(/^ {2}- chainId: .*\n/m, `$&${more}`));
-    }
-    return cluster;
-  };
+  const connect = async (net) => withNextKey(await dialled('tcp')(net), net, hasRpc);
   return onChain({ ...chain, connect, commit: hasRpc ? '1500ms' : '3s' }, async (net, cluster) => {
     const turns = [{ ...JSON.parse(await cluster.must('alpha', 'keys', 'show', '-o', 'json'))[0], from: FIRST }];
     for (const step of ['prevote', 'precommit']) turns.push(await rotate(net, cluster, turns.at(-1), step, hasRpc));
-    const last = (await net.height()) - 1;
-    const judged = [];
+    const tip = await net.height();
+    const outcomes = [];
     for (const [at, { address, from }] of turns.entries())
-      judged.push(await judge(net, from, (turns[at + 1]?.from ?? last + 1) - 1, address));
-    const missed = judged.flatMap((each) => each.missed);
-    const problems = [
-      ...missed.map((height) => `missed height ${height}`),
-      ...judged.flatMap((each) => faultsOf(each, net)),
-    ];
-    return {
-      good: problems.length === 0,
-      problems,
-      heights: last - FIRST + 1,
-      missed: missed.length,
-      evidence: judged.flatMap((each) => each.evidence).length,
-      longestGapMs: Math.max(...judged.map((each) => each.longestGapMs)),
-    };
+      outcomes.push(flawless(await judge(net, from, (turns[at + 1]?.from ?? tip) - 1, address), net));
+    return totalOf(outcomes);
   });
+}
+
+/** Lets the cosigners make a next key. @returns the cluster */
+export function withNextKey(cluster, net, hasRpc) {
+  const rpc = hasRpc ? `    rpc: ["${net.rpcUrl(1)}"]\n` : '';
+  cluster.configure(/^ {2}- chainId: .*\n/m, `$&    nextKey: generate\n${rpc}`);
+  return cluster;
 }
 
 /** @returns the new key, with its first height */

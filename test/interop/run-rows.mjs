@@ -4,46 +4,43 @@
 // leaves the nodes' homes. `--limit SECONDS`: time limit of each row.
 
 import { install } from '../support/chain/nodes.mjs';
-import { check, fail, skip, suite, test } from '../support/suite.mjs';
-import { table } from './table.mjs';
+import { checkNone, fail, skip, suite, test } from '../support/suite.mjs';
 
-export async function runRows(rows) {
-  const { flags, chosen } = suite({ parts: rows.map(({ name }) => name), flags: { keep: false, limit: 0 } });
-  const results = [];
-  for (const row of rows.filter(({ name }) => chosen.includes(name))) {
-    const startMs = performance.now();
+const COLUMNS = ['heights', 'missed', 'evidence', 'longestGapMs', 'killGapMs', 'verdict'];
+
+/**
+ * @param {[name: string, run: (options: any) => Promise<any>, options?: object][]} rows - `run` gets the options,
+ *   and makes its own checks or returns an `outcomeOf`. These options are for this function: `node`, the name of
+ *   the program whose path becomes the option `program`; `needs`, more such names, by option; `lacking()`, any other
+ *   reason to skip the row; `secondsMax`, its time limit
+ * @param {(name: string) => object} defaultsOf - the options that a row does not give
+ */
+export async function runRows(rows, defaultsOf) {
+  const { flags, chosen } = suite({ parts: rows.map(([name]) => name), flags: { keep: false, limit: 0 } });
+  const table = {};
+  for (const [name, run, options] of rows.filter(([each]) => chosen.includes(each))) {
     let outcome;
-    const verdict = await test(row.name, async () => {
-      outcome = await attempt(row, flags);
+    const verdict = await test(name, async () => {
+      outcome = await attempt(name, run, { ...defaultsOf(name), ...options }, flags);
     });
-    results.push({ row, outcome, verdict, seconds: Math.round((performance.now() - startMs) / 1000) });
+    table[name] = { ...outcome, verdict };
   }
-  console.log(`\n${table(results)}`);
+  console.table(table, COLUMNS);
 }
 
-async function attempt(row, { keep, limit }) {
-  const { program, reason } = install(row.program);
-  if (program === undefined) return skip(row.name, reason);
-  const lacking = await row.lacking?.();
-  if (lacking !== undefined) return skip(row.name, lacking);
-  const limitMs = limit * 1000 || row.limitMs;
-  let timer;
-  const late = new Promise((_resolve, reject) => {
-    const say = () => reject(new Error(`expected the row to end within ${limitMs} ms, it did not`));
-    timer = setTimeout(say, limitMs);
-  });
-  const running = row.run({ program, keep });
-  try {
-    const outcome = await Promise.race([running, late]);
-    check('the row is good', outcome.good, outcome.problems?.join('\n'));
-    return outcome;
-  } catch (error) {
-    fail(error.message, error.cause);
-    // Waits for the end of the row, so that the next one does not start beside its processes. All
-    // waits in a row have a limit.
-    await Promise.allSettled([running]);
-    return undefined;
-  } finally {
-    clearTimeout(timer);
+async function attempt(name, run, { node, needs, lacking, secondsMax, ...options }, { keep, limit }) {
+  const lack = lacking?.();
+  if (lack !== undefined) return skip(name, lack);
+  for (const [option, needed] of Object.entries({ program: node, ...needs })) {
+    const { program, reason } = install(needed);
+    if (program === undefined) return skip(name, reason);
+    options[option] = program;
   }
+  // A late row still runs to its end, so that the next one does not start beside its processes. All waits in a
+  // row have a limit.
+  const seconds = limit || secondsMax;
+  using _late = setTimeout(() => fail(`expected the row to end within ${seconds} s`), seconds * 1000);
+  const outcome = await run({ ...options, keep });
+  if (outcome !== undefined) checkNone('the row is good', outcome.problems);
+  return outcome;
 }

@@ -4,52 +4,30 @@
 // `proxy_app = "e2e"`. But that one switches extensions off in InitChain, whatever the genesis
 // says.)
 
-import { spawn } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sleep } from '../cluster.mjs';
+import { until } from '../until.mjs';
 
 const LISTENING_MS_MAX = 10_000;
 /** A height that never comes. So only the genesis says from which height extensions are on. */
 const NO_UPDATE = -1;
 
-export function appAddress(directory, at) {
-  return `unix://${socketOf(directory, at)}`;
-}
+export const appSocket = (directory, at) => join(directory, `app${at}.sock`);
 
-function socketOf(directory, at) {
-  return join(directory, `app${at}.sock`);
-}
-
-/** Waits until all applications listen. */
-export async function untilListening(directory, nodes) {
-  const endMs = performance.now() + LISTENING_MS_MAX;
-  while (nodes.some((at) => !existsSync(socketOf(directory, at)))) {
-    if (performance.now() > endMs) throw new Error(`expected applications to listen within ${LISTENING_MS_MAX} ms`);
-    await sleep(20);
-  }
-}
-
-export function startApp({ program, directory, chainId, at }) {
-  const home = join(directory, `app${at}`);
+/** Starts the application of a node, and waits until it listens. */
+export async function startApp(net, at) {
+  const [home, socket] = [join(net.directory, `app${at}`), appSocket(net.directory, at)];
   mkdirSync(home);
   const settings = {
-    chain_id: chainId,
-    listen: appAddress(directory, at),
+    chain_id: net.chainId,
+    listen: `unix://${socket}`,
     protocol: 'socket',
     dir: home,
     persist_interval: 1,
     vote_extensions_update_height: NO_UPDATE,
   };
-  const file = join(directory, `app${at}.toml`);
-  writeFileSync(
-    file,
-    `${Object.entries(settings)
-      .map(([key, value]) => `${key} = ${JSON.stringify(value)}`)
-      .join('\n')}\n`,
-  );
-  const log = openSync(join(directory, `app${at}.log`), 'a');
-  const child = spawn(program, [file], { stdio: ['ignore', log, log] });
-  closeSync(log);
-  return child;
+  const lines = Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`);
+  writeFileSync(`${home}.toml`, lines.join(''));
+  net.launch(`app${at}`, net.appProgram, `${home}.toml`);
+  await until(`app${at} to listen`, () => existsSync(socket), LISTENING_MS_MAX);
 }

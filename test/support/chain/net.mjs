@@ -20,7 +20,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, sleep } from '../cluster.mjs';
-import { appAddress, startApp, untilListening } from './app.mjs';
+import { appSocket, startApp } from './app.mjs';
 import { configure, nodeSettings, signerSettings } from './settings.mjs';
 
 const NODES = 5;
@@ -48,8 +48,8 @@ export class Net {
     const ids = net.nodes.map((at) => run(program, 'show-node-id', '--home', net.home(at)).trim().split('\n').pop());
     for (const at of net.nodes) {
       const peers = net.nodes.filter((other) => other !== at).map((other) => `${ids[other]}@127.0.0.1:${ports[other]}`);
-      const app = appProgram === undefined ? 'kvstore' : appAddress(directory, at);
-      configure(net.#config(at), nodeSettings({ dashed, app, commit, rpc: ports[NODES + at], p2p: ports[at], peers }));
+      const app = appProgram === undefined ? 'kvstore' : `unix://${appSocket(directory, at)}`;
+      net.configure(at, nodeSettings({ dashed, app, commit, rpc: ports[NODES + at], p2p: ports[at], peers }));
       if (genesis !== undefined) net.#changeGenesis(at, genesis);
     }
     return net;
@@ -73,10 +73,6 @@ export class Net {
 
   home(at) {
     return join(this.directory, 'net', `node${at}`);
-  }
-
-  #config(at) {
-    return join(this.home(at), 'config', 'config.toml');
   }
 
   get keyFile() {
@@ -115,17 +111,17 @@ export class Net {
   }
 
   setSigner(at, address, tls = undefined) {
-    configure(this.#config(at), signerSettings(address, tls));
+    this.configure(at, signerSettings(address, tls));
   }
 
   /** Changes keys in a node's config.toml, from its next start on. */
   configure(at, settings) {
-    configure(this.#config(at), settings);
+    configure(join(this.home(at), 'config', 'config.toml'), settings);
   }
 
   /** Sets `timeout_commit` of all nodes, from their next start on. */
   setCommit(commit) {
-    for (const at of this.nodes) configure(this.#config(at), { 'consensus.timeout_commit': commit });
+    for (const at of this.nodes) this.configure(at, { 'consensus.timeout_commit': commit });
   }
 
   /** The mistake that the control makes: the second sentry gets a copy of the key. */
@@ -134,11 +130,7 @@ export class Net {
   }
 
   async start(nodes = this.nodes) {
-    if (this.appProgram !== undefined) {
-      const { appProgram: program, directory, chainId } = this;
-      for (const at of nodes) this.#watch(`app${at}`, startApp({ program, directory, chainId, at }));
-      await untilListening(directory, nodes);
-    }
+    if (this.appProgram !== undefined) await Promise.all(nodes.map((at) => startApp(this, at)));
     for (const at of nodes) this.launch(`node${at}`, this.program, 'start', '--home', this.home(at));
   }
 
@@ -151,8 +143,13 @@ export class Net {
   /** Starts a process that belongs to this chain: a node, or a signer of another maker. */
   launch(name, program, ...args) {
     const log = openSync(join(this.directory, `${name}.log`), 'a');
-    this.#watch(name, spawn(program, args, { cwd: this.directory, stdio: ['ignore', log, log] }));
+    const child = spawn(program, args, { cwd: this.directory, stdio: ['ignore', log, log] });
     closeSync(log);
+    this.processes.set(name, child);
+    child.once('exit', (code, signal) => {
+      this.processes.delete(name);
+      if (!this.#ending.has(child)) this.ended.push(`${name} ended with ${code ?? signal}`);
+    });
   }
 
   /** Stops one process as a service manager does, and waits for its end. */
@@ -162,17 +159,8 @@ export class Net {
     const gone = once(child, 'exit');
     this.#ending.add(child);
     child.kill('SIGTERM');
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS_MAX);
+    using _late = setTimeout(() => child.kill('SIGKILL'), STOP_MS_MAX);
     await gone;
-    clearTimeout(timer);
-  }
-
-  #watch(name, child) {
-    this.processes.set(name, child);
-    child.once('exit', (code, signal) => {
-      this.processes.delete(name);
-      if (!this.stopping && !this.#ending.has(child)) this.ended.push(`${name} ended with ${code ?? signal}`);
-    });
   }
 
   rpcUrl(at = 1) {
@@ -180,9 +168,7 @@ export class Net {
   }
 
   async rpc(path, at = 1) {
-    const answer = await fetch(`${this.rpcUrl(at)}/${path}`, {
-      signal: AbortSignal.timeout(REQUEST_MS_MAX),
-    });
+    const answer = await fetch(`${this.rpcUrl(at)}/${path}`, { signal: AbortSignal.timeout(REQUEST_MS_MAX) });
     const { result, error } = JSON.parse(await answer.text());
     if (error !== undefined) throw new Error(`${path}: ${JSON.stringify(error)}`);
     return result;
@@ -202,13 +188,10 @@ export class Net {
     throw new Error(`expected height ${height} within ${withinMs} ms, found ${await this.height()}\n${this.#tails()}`);
   }
 
-  #logFile(at) {
-    return join(this.directory, `node${at}.log`);
-  }
-
   log(at) {
-    if (!existsSync(this.#logFile(at))) return ''; // It was not started yet.
-    const text = readFileSync(this.#logFile(at), 'utf8');
+    const file = join(this.directory, `node${at}.log`);
+    if (!existsSync(file)) return ''; // It was not started yet.
+    const text = readFileSync(file, 'utf8');
     if (text.length > LOG_BYTES_MAX) throw new Error(`node${at}: expected a log of at most ${LOG_BYTES_MAX} bytes`);
     return text;
   }
@@ -219,11 +202,7 @@ export class Net {
 
   /** Stops all processes. `keep`: leaves homes and logs for inspection. */
   async stop({ keep = false } = {}) {
-    this.stopping = true;
-    for (const child of this.processes.values()) child.kill('SIGTERM');
-    const endMs = performance.now() + STOP_MS_MAX;
-    while (this.processes.size > 0 && performance.now() < endMs) await sleep(50);
-    for (const child of this.processes.values()) child.kill('SIGKILL');
+    await Promise.all([...this.processes.keys()].map((name) => this.end(name)));
     if (keep) console.log(`kept: ${this.directory}`);
     else rmSync(this.directory, { recursive: true, force: true });
   }

@@ -12,7 +12,7 @@ const FOR_THE_BLOCK = 2;
 const VALIDATORS = 4;
 
 /**
- * @returns over a range of heights: those that we missed, those that another validator missed, evidence, log lines
+ * @returns over a range of heights: their number, those that we missed, those that another validator missed, evidence, log lines
  *   about conflicting votes, rounds that failed, and the longest time between two precommits of our validator
  *   that are in blocks
  */
@@ -39,6 +39,7 @@ export async function judge(net, from, to, address = net.address) {
   }
   const longestGapMs = Math.max(...signedMs.slice(1).map((ms, at) => ms - signedMs[at]));
   return {
+    heights: to - from + 1,
     missed,
     missedByOthers,
     evidence,
@@ -62,6 +63,30 @@ export async function isVoting(net, address = net.address) {
 export function faultsOf({ evidence, conflicts, failedByOurs, failedByOthers }, { ended }) {
   for (const round of failedByOthers) console.log(`   round ${round} failed at another validator's turn`);
   return [...evidence, ...conflicts, ...ended, ...failedByOurs.map((round) => `failed round ${round} at our turn`)];
+}
+
+/** What the table of rows shows of a range that `judge` has read. The row has failed if there are problems. */
+export function outcomeOf({ heights, missed, evidence, longestGapMs }, problems) {
+  return { problems, heights, missed: missed.length, evidence: evidence.length, longestGapMs };
+}
+
+/** The outcome of a range in which no height may be missed. */
+export function flawless(judged, net) {
+  return outcomeOf(judged, [...judged.missed.map((height) => `missed height ${height}`), ...faultsOf(judged, net)]);
+}
+
+/** One outcome for several ranges. */
+export function totalOf(outcomes) {
+  const all = (field) => outcomes.flatMap((outcome) => outcome[field]);
+  const sum = (field) => all(field).reduce((total, each) => total + each);
+  const longestGapMs = Math.max(...all('longestGapMs'));
+  return {
+    problems: all('problems'),
+    heights: sum('heights'),
+    missed: sum('missed'),
+    evidence: sum('evidence'),
+    longestGapMs,
+  };
 }
 
 /**

@@ -1,7 +1,7 @@
 // Divides the heights of real chains into periods, one for each change of epoch. At the end it reads
 // from the blocks what each period has cost.
 
-import { faultsOf, judge } from './outcome.mjs';
+import { faultsOf, judge, outcomeOf, totalOf } from './outcome.mjs';
 import { FIRST } from './served-row.mjs';
 
 /** Heights that are checked after the last period. */
@@ -40,16 +40,8 @@ export class Periods {
     const lasts = await Promise.all(this.#chains.map(async ({ net }) => (await net.height()) + AFTER));
     const chains = [];
     for (const [at, last] of lasts.entries()) chains.push(await this.#judge(at, last));
-    const sum = (of) => chains.reduce((total, chain) => total + chain[of], 0);
-    const problems = [...found, ...chains.flatMap((chain) => chain.problems)];
-    return {
-      good: problems.length === 0,
-      problems,
-      heights: sum('heights'),
-      missed: sum('missed'),
-      evidence: sum('evidence'),
-      longestGapMs: Math.max(...chains.map(({ longestGapMs }) => longestGapMs)),
-    };
+    const total = totalOf(chains);
+    return { ...total, problems: [...found, ...total.problems] };
   }
 
   async #judge(chain, last) {
@@ -69,12 +61,12 @@ export class Periods {
       if (missed.length > missedMax * changes) problems.push(`${words}; expected at most ${missedMax * changes}`);
       else if (missed.length > 0) console.log(`   ${words}`);
     }
-    const { missed, evidence, longestGapMs } = judged;
+    const { missed } = judged;
     const found = missed.length === 0 ? 'none missed' : `${missed.length} missed, at most ${most} in one period`;
     console.log(
       `   timeout_commit ${commit}: ${this.#periods.length - 1} periods, heights ${FIRST} to ${last}, ${found}`,
     );
     console.log(`   the control, the validators with key files, missed: ${judged.missedByOthers.join(', ') || 'none'}`);
-    return { problems, heights: last - FIRST + 1, missed: missed.length, evidence: evidence.length, longestGapMs };
+    return outcomeOf(judged, problems);
   }
 }

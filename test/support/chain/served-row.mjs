@@ -8,7 +8,7 @@
 import { Cluster, HEIGHT_JUMP } from '../cluster.mjs';
 import { onEnd } from '../suite.mjs';
 import { Net, SENTRIES } from './net.mjs';
-import { faultsOf, judge } from './outcome.mjs';
+import { flawless, judge } from './outcome.mjs';
 
 /** First height that is checked. Earlier blocks may lack a validator that joined late. */
 export const FIRST = 5;
@@ -21,32 +21,17 @@ const POLL_MS = 5;
 
 /**
  * @param row `dashed`, `appProgram`, `commit`, `genesis`, `connect`, `keep`: see `onChain`; the
- *   leader is killed after `killAfterStep`; `check(net, height)` returns any other problem
+ *   leader is killed after `killAfterStep`; `check(net, height)` throws for any other problem
  * @returns what the table shows
  */
-export function served(row) {
-  const { check, killAfterStep = 'prevote', ...chain } = row;
+export function served({ check = undefined, killAfterStep = 'prevote', ...chain }) {
   return onChain(chain, async (net, cluster) => {
     await net.untilHeight(FIRST + KILL_AFTER, KILL_AFTER * HEIGHT_MS_MAX);
     const killGapMs = await killLeader(cluster, net, killAfterStep);
     const last = FIRST + HEIGHTS - 1;
     await net.untilHeight(last + 1, HEIGHTS * HEIGHT_MS_MAX);
-    const wrong = await check?.(net, last);
-    const { missed, ...judged } = await judge(net, FIRST, last);
-    const problems = [
-      ...missed.map((height) => `missed height ${height}`),
-      ...faultsOf(judged, net),
-      ...(wrong === undefined ? [] : [wrong]),
-    ];
-    return {
-      good: problems.length === 0,
-      problems,
-      heights: HEIGHTS,
-      missed: missed.length,
-      evidence: judged.evidence.length,
-      longestGapMs: judged.longestGapMs,
-      killGapMs,
-    };
+    await check?.(net, last);
+    return { ...flawless(await judge(net, FIRST, last), net), killGapMs };
   });
 }
 
@@ -57,8 +42,7 @@ export function served(row) {
  * @param options `connect(net)` makes the cluster and sets the signer of the sentries; `keep`
  *   leaves homes and logs; the rest is for `Net.create`
  */
-export function onChain(options, use) {
-  const { connect, ...chain } = options;
+export function onChain({ connect = dialled('tcp'), ...chain }, use) {
   return onNet(chain, async (net, adopt) => {
     const cluster = adopt(await connect(net));
     await cluster.startAll();
@@ -72,8 +56,7 @@ export function onChain(options, use) {
  * The same for a row that starts everything itself, in `use(net, adopt)`. It passes its cluster
  * through `adopt`, so that the cluster is removed too.
  */
-export async function onNet(options, use) {
-  const { keep, ...chain } = options;
+export async function onNet({ keep = false, ...chain }, use) {
   const net = Net.create({ ...chain, ports: await Net.freePorts() });
   /** @type {Cluster} */
   let cluster;
@@ -90,8 +73,7 @@ export async function onNet(options, use) {
       return made;
     });
   } catch (error) {
-    const logs =
-      cluster === undefined ? '' : cluster.names.map((name) => `--- ${name}\n${tail(cluster, name)}`).join('\n');
+    const logs = cluster?.names.map((name) => `--- ${name}\n${tail(cluster, name)}`).join('\n') ?? '';
     throw new Error(`${error.message}\n${logs}`, { cause: error });
   } finally {
     await stop();
@@ -182,18 +164,14 @@ function tail(cluster, name) {
   return cluster.log(name).split('\n').slice(-8).join('\n');
 }
 
+/** A cluster with the key of the first validator. @param options - more for `Cluster.create` */
+export function clusterFor({ chainId, keyFile }, options) {
+  return Cluster.create({ chainId, keyFile, heightJump: HEIGHT_JUMP, ...options });
+}
+
 /** The cluster dials the sentries: tcp or unix. `flagsOf(net)`: more for `cluster create`. */
 export function dialled(transport, flagsOf = () => []) {
-  return async (net) => {
-    const nodes = listenForSigner(net, transport);
-    return Cluster.create({
-      chainId: net.chainId,
-      nodes,
-      keyFile: net.keyFile,
-      more: flagsOf(net),
-      heightJump: HEIGHT_JUMP,
-    });
-  };
+  return (net) => clusterFor(net, { nodes: listenForSigner(net, transport), more: flagsOf(net) });
 }
 
 /** Sets `priv_validator_laddr` of the sentries. Returns the addresses. */
