@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { checkProgram, suite, test } from '../support/suite.mjs';
 
-const STORIES = 'kill transfer chains many-chains rollback emptied replace life recover backup explain generate dns';
+const STORIES = 'kill transfer chains many-chains rollback replace life recover backup explain generate dns';
 const FLAGS = { kill: ['--seconds', '40'] };
 
 for (const name of suite({ parts: STORIES.split(' ') }).chosen) {

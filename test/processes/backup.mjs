@@ -3,28 +3,23 @@
 // machines are lost, and only two shares of the new epoch are left. The backups of the old epoch
 // must still be there, and give the key back.
 
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { equal, ok } from 'node:assert/strict';
+import { globSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateHomeKey } from '../../packages/home/dist/keystore/home-key.js';
 import { signingCluster } from '../support/fixture.mjs';
-import { fail, suite } from '../support/suite.mjs';
+import { suite } from '../support/suite.mjs';
+import { killAll, secretFile } from './steps.mjs';
 
 const BY_HAND = ['gamma', 'delta'];
 const ALL = ['alpha', 'beta', ...BY_HAND];
 
 suite({ parts: ['a refresh waits for backups, and they give the key back'] });
-const { cluster, validator, chain, vote, contest } = await signingCluster({
-  chainId: 'backup-1',
-  names: ALL,
-  threshold: 3,
-  start: false,
-});
+const made = { chainId: 'backup-1', names: ALL, threshold: 3, start: false };
+const { cluster, validator, chain, vote, contest } = await signingCluster(made);
 const disk = (name) => join(cluster.directory, `${name}-disk`);
-const keyFile = (name) => join(cluster.directory, `${name}.key`);
-const backupOf = (name, epoch) =>
-  readdirSync(disk(name))
-    .filter((file) => new RegExp(`-epoch-${epoch}-[0-9]{8}T.*age$`).test(file))
-    .map((file) => join(disk(name), file))[0];
+const backupOf = (name, epoch) => globSync(join(disk(name), `*-epoch-${epoch}-????????T*age`))[0];
+const keyFiles = {};
 
 /** Votes until the leader says that the refresh waits for those that back up by hand. */
 async function untilHeldBack(epoch) {
@@ -38,42 +33,38 @@ async function untilHeldBack(epoch) {
   await contest(`the start of epoch ${epoch}`);
   await vote(10);
   for (const name of ALL) {
-    const status = await cluster.status(name);
-    if (status.epoch !== epoch) fail(`${name} is in epoch ${status.epoch} without backups of ${epoch}`);
+    equal((await cluster.status(name)).epoch, epoch, `${name} has left epoch ${epoch} without its backups`);
     const metrics = await (await fetch(`http://127.0.0.1:${cluster.httpPorts.get(name)}/metrics`)).text();
     const line = `quorumsign_backup_missing{required="true"} ${Number(BY_HAND.includes(name))}`;
-    if (!metrics.includes(line)) fail(`the metrics of ${name} do not have ${line}`);
+    ok(metrics.includes(line), `the metrics of ${name} do not have ${line}`);
   }
-  console.log(`epoch ${epoch} signs, and its refresh waits for ${BY_HAND.join(' and ')}`);
 }
 
 for (const name of ALL) {
   const { identity, recipient } = await generateHomeKey();
-  writeFileSync(keyFile(name), identity, { mode: 0o600 });
+  keyFiles[name] = secretFile(identity);
   mkdirSync(disk(name));
   const backup = BY_HAND.includes(name) ? { required: true } : { directory: disk(name) };
   const lines = `keys: { backup: [${recipient}], refresh: 10s }\nbackup: ${JSON.stringify(backup)}`;
-  const file = join(cluster.home(name), 'quorumsign.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:.*$/m, lines));
+  cluster.configure(/^keys:.*$/m, lines, [name]);
 }
 await cluster.startAll();
 await untilHeldBack(1);
 for (const name of BY_HAND) await cluster.must(name, 'backup', '--out', disk(name));
 await untilHeldBack(2);
-if (!backupOf('alpha', 2) || !backupOf('beta', 2)) fail('alpha or beta has no backup of epoch 2');
+ok(backupOf('alpha', 2) && backupOf('beta', 2), 'alpha or beta has no backup of epoch 2');
 // A sentry that still waits would ask again after the recovery, below the floor.
 await validator.pending;
 
 // The survivors' homes go too, so that no machine of epoch 2 can sign beside the recovered ones.
-for (const name of ALL) await cluster.kill(name);
+await killAll(cluster);
 chain.height += 2n;
 const flags = ['--floor', `${chain.height}`, ...ALL.flatMap((name) => ['--restored', name, '--destroyed', name])];
 for (const name of ALL) {
   rmSync(cluster.home(name), { recursive: true });
-  await cluster.must(name, 'backup', 'restore', backupOf(name, 1), '--identity', keyFile(name));
+  await cluster.must(name, 'backup', 'restore', backupOf(name, 1), '--identity', keyFiles[name]);
 }
 await Promise.all(ALL.map((name, at) => cluster.must(name, 'recover', '--yes', ...(at === 0 ? flags : []))));
 await cluster.startAll();
 await contest('the recovery from backups');
 await vote(10);
-console.log('the backups of epoch 1 sign again');

@@ -2,17 +2,16 @@
 // in a network and a mount namespace of its own. There, resolv.conf names two mock name servers on
 // loopback, and nothing else can be reached. `--inside` is only for that second run.
 
+import { equal } from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { systemClock } from '@quorumsign/base';
-import { TestNode } from '@quorumsign/privval/test-node';
 import { Cluster } from '../support/cluster.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { startNameServer } from '../support/name-server.mjs';
 import { checkProgram, onEnd, pass, skip, suite, temporaryDirectory } from '../support/suite.mjs';
+import { testNode } from '../support/validator.mjs';
+import { expectPrevote, stopGracefully } from './steps.mjs';
 
 const [FIRST, SECOND] = ['127.0.0.53', '127.0.0.54'];
 const ETC = {
@@ -34,16 +33,10 @@ await (flags.inside ? story() : inNamespaces());
 async function inNamespaces() {
   const etc = temporaryDirectory('dns');
   for (const [file, text] of Object.entries(ETC)) writeFileSync(join(etc, file), text);
-  const args = ['--map-root-user', '--net', '--mount', 'sh', '-c', SET_UP, etc];
-  if (spawnSync('unshare', [...args, 'true']).status !== 0)
+  const unshare = ['--map-root-user', '--net', '--mount', 'sh', '-c', SET_UP, etc];
+  if (spawnSync('unshare', [...unshare, 'true']).status !== 0)
     return skip('dns', 'it needs Linux with user namespaces, unshare, mount and ip');
-  await checkProgram('the story in its namespaces', [
-    'unshare',
-    ...args,
-    process.execPath,
-    import.meta.filename,
-    '--inside',
-  ]);
+  await checkProgram('the story', ['unshare', ...unshare, process.execPath, import.meta.filename, '--inside']);
 }
 
 async function story() {
@@ -67,73 +60,52 @@ async function story() {
   let height = 0n;
   const restartNodeAndVote = async (address) => {
     await node?.stop();
-    const options = {
-      listen: `tcp://${address}:${NODE_PORT}`,
-      chainId: CHAIN_ID,
-      connectionWaitMs: 60_000,
-      retries: 1,
-    };
-    node = new TestNode(options, { clock: systemClock, randomBytes });
+    node = testNode(CHAIN_ID, { listen: `tcp://${address}:${NODE_PORT}`, connectionWaitMs: 60_000, retries: 1 });
     await node.start();
-    const timestamp = { seconds: 1n, nanos: 0 };
-    const { kind } = await node.signVote({
-      type: 'prevote',
-      height: ++height,
-      round: 0,
-      blockId: undefined,
-      timestamp,
-    });
-    if (kind !== 'signed') throw new Error(`the vote at height ${height} was ${kind}`);
+    await expectPrevote(node, ++height, 'signed');
   };
-  const allPeersConnect = () =>
-    cluster.until(
-      async () => (await cluster.status('gamma'))?.peers.every(({ connected }) => connected) === true,
-      'alpha and beta to reach gamma',
-    );
-  // One cosigner that knows the address is enough for a signature. But gamma forgets it when it
-  // restarts, and the lookups of the others may still be on their way when the name servers go.
-  const allKnowSentry = async () => {
-    for (const name of cluster.names) {
-      const tried = async () => JSON.stringify(await cluster.status(name))?.includes(`127.0.0.2:${NODE_PORT}`);
-      await cluster.until(tried, `${name} to learn the address of sentry`);
-    }
-  };
+  const untilStatus = (name, what, holds) =>
+    cluster.until(() => cluster.status(name).then((status) => status && holds(status)), `${what} on ${name}`);
+  const untilSays = (name, text) => untilStatus(name, text, (status) => JSON.stringify(status).includes(text));
+  const untilGammaIsReached = () =>
+    untilStatus('gamma', 'all peers', ({ peers }) => peers.every((peer) => peer.connected));
   onEnd(closeServers);
   onEnd(() => node?.stop());
   onEnd((hasFailed) => hasFailed && describe(cluster));
-  await step('with a dead first name server and three names without an answer, the cluster signs', async () => {
-    await cluster.startAll();
-    await allPeersConnect();
-    await allKnowSentry();
-    await restartNodeAndVote('127.0.0.2');
-  });
+
+  await cluster.startAll();
+  await untilGammaIsReached();
+  // One cosigner that knows the address is enough for a signature. But gamma forgets it when it
+  // restarts, and the lookups of the others may still be on their way when the name servers go.
+  for (const name of cluster.names) await untilSays(name, `127.0.0.2:${NODE_PORT}`);
+  await restartNodeAndVote('127.0.0.2');
+  pass('with a dead first name server and three names without an answer, the cluster signs');
+
   silent = [FIRST, SECOND];
-  await step('with silent name servers, a restarted node gets a signature', () => restartNodeAndVote('127.0.0.2'));
-  await step('with silent name servers, a restarted cosigner is reached', async () => {
-    await cluster.kill('gamma');
-    cluster.start('gamma');
-    await allPeersConnect();
-  });
-  await step('the status names DNS for the names without an answer', async () => {
-    const isDns = (each) => each.failures.timeout === 0 && /^DNS_FAILED/.test(each.lastFailure?.error);
-    const named = async () => (await cluster.status('alpha'))?.chains[0].nodes.filter(isDns).length >= DEAD.length;
-    await cluster.until(named, 'DNS_FAILED in the status of alpha');
-  });
+  await restartNodeAndVote('127.0.0.2');
+  await cluster.kill('gamma');
+  cluster.start('gamma');
+  await untilGammaIsReached();
+  pass('with silent name servers, a restarted node gets a signature, and a restarted cosigner is reached');
+  const isDns = (each) => each.failures.timeout === 0 && /^DNS_FAILED/.test(each.lastFailure?.error);
+  await untilStatus('alpha', 'DNS_FAILED', ({ chains }) => chains[0].nodes.filter(isDns).length >= DEAD.length);
+  pass('the status names DNS for the names without an answer');
+
   closeServers();
-  await step('with closed name servers, a restarted node gets a signature', async () => {
-    await node.stop();
-    const failed = async () => JSON.stringify(await cluster.status('alpha')).includes('lookup of sentry fails');
-    await cluster.until(failed, 'a lookup that fails');
-    await restartNodeAndVote('127.0.0.2');
-  });
+  await node.stop();
+  await untilSays('alpha', 'lookup of sentry fails');
+  await restartNodeAndVote('127.0.0.2');
+  pass('with closed name servers, a restarted node gets a signature');
+
   silent = [];
   records.set('sentry.lab.test', ['127.0.0.3']);
   closers = await startServers();
-  await step('a node that moved gets a signature, beside the names without an answer', () =>
-    restartNodeAndVote('127.0.0.3'),
-  );
-  await step('a cosigner stops while lookups hang, and leaves no process', () => ends(cluster, 'alpha', 'SIGTERM'));
-  await step('a killed cosigner leaves no process', () => ends(cluster, 'beta', 'SIGKILL'));
+  await restartNodeAndVote('127.0.0.3');
+  pass('a node that moved gets a signature, beside the names without an answer');
+
+  await leavesNoProcess(cluster, 'alpha', () => stopGracefully(cluster, 'alpha'));
+  await leavesNoProcess(cluster, 'beta', () => cluster.kill('beta'));
+  pass('a cosigner that is stopped or killed while lookups hang leaves no process');
 }
 
 /** Why a node has no signer is known only to the cosigners. */
@@ -148,20 +120,17 @@ async function describe(cluster) {
 /** beta's name is in /etc/hosts, and gamma's needs the search domain. */
 function dialPeersByName(cluster) {
   for (const name of ['alpha', 'beta']) {
-    const file = join(cluster.home(name), 'quorumsign.yaml');
-    const portOf = (peer) => new RegExp(`name: "${peer}",.*?127.0.0.1:(\\d+)`).exec(readFileSync(file, 'utf8'))[1];
+    const portOf = (peer) => new RegExp(`name: "${peer}",.*?127.0.0.1:(\\d+)`).exec(cluster.config(name))[1];
     const peers = ['beta', 'gamma'].filter((peer) => peer !== name).map((peer) => `${peer}: "${peer}:${portOf(peer)}"`);
-    appendFileSync(file, `\npeers: { ${peers.join(', ')} }\n`);
+    cluster.configure(/$/, `\npeers: { ${peers.join(', ')} }\n`, [name]);
   }
 }
 
-async function ends(cluster, name, signal) {
+async function leavesNoProcess(cluster, name, end) {
   const child = cluster.processes.get(name);
   const helpers = readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && parentOf(pid) === child.pid);
-  if (helpers.length !== 1) throw new Error(`${name} has ${helpers.length} child processes instead of one`);
-  child.kill(signal);
-  const [code] = await once(child, 'exit');
-  if (signal === 'SIGTERM' && code !== 0) throw new Error(`${name} ended with ${code}`);
+  equal(helpers.length, 1, `${name} has ${helpers.length} child processes instead of one`);
+  await end();
   await cluster.until(() => parentOf(helpers[0]) === undefined, `the child of ${name} to end`);
 }
 
@@ -173,10 +142,4 @@ function parentOf(pid) {
   } catch {
     return undefined;
   }
-}
-
-async function step(title, run) {
-  const startMs = performance.now();
-  await run();
-  pass(`${title} (${((performance.now() - startMs) / 1000).toFixed(1)} s)`);
 }

@@ -51,8 +51,7 @@ await validator.vote('precommit', 15n);
 await validator.pending;
 for (const [height, expected] of Object.entries(EXPECTED)) {
   const text = await untilNamed(height, expected);
-  check(`height ${height} has ${expected}`, expected.test(text));
-  console.log(`${text}\n`);
+  check(`height ${height} has ${expected}`, expected.test(text), text);
 }
 for (const name of cluster.names) console.log(`${name}: ${(await cluster.must(name, 'audit', 'verify')).trim()}`);
 await contest('the outage');

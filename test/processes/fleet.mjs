@@ -4,8 +4,8 @@
 //
 //   --chains N --members N   default 256 and 3
 //   --encrypted              the shares are encrypted to the key of each home
-//   --start-only             ends after the first votes
 
+import { equal } from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createHomeKey, lockShare } from '../../packages/home/dist/keystore/home-key.js';
@@ -14,8 +14,9 @@ import { cpuMs, residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
-import { checkNone, onEnd, pass, refuse, suite } from '../support/suite.mjs';
+import { onEnd, pass, suite, whole } from '../support/suite.mjs';
 import { blockOf, testNode } from '../support/validator.mjs';
+import { killAll, PASSPHRASE, passphraseFlags } from './steps.mjs';
 
 /** So many chains ask at once. This is no test of load. */
 const AT_ONCE = 8;
@@ -23,16 +24,13 @@ const AT_ONCE = 8;
 const TRIES_MAX = 3;
 const LOOK_MS = 500;
 const PACE_MS = 100;
-const PASSPHRASE = 'a passphrase for a test';
 const TIMESTAMP = { seconds: BigInt(Math.floor(Date.now() / 1000)), nanos: 0 };
 
 const { flags } = suite({
   parts: ['the life of a cluster with many chains'],
-  flags: { chains: 256, members: 3, encrypted: false, 'start-only': false },
+  flags: { chains: whole(1, 256), members: whole(3, 3), encrypted: false },
 });
 const { chains: count, members: size } = flags;
-if (!(Number.isInteger(count) && count > 0 && Number.isInteger(size) && size >= 3))
-  refuse('expected a number after --chains, and one of 3 or more after --members');
 const names = Array.from({ length: size }, (_, at) => `cosigner${at + 1}`);
 
 const chains = Array.from({ length: count }, (_, number) => {
@@ -40,8 +38,6 @@ const chains = Array.from({ length: count }, (_, number) => {
   const chainId = `fleet-${number}-`.padEnd(50, 'x');
   return { chainId, number, node: testNode(chainId, { retries: 5 }), height: 0n, addresses: [] };
 });
-/** The first ones end the run. */
-const problems = [];
 for (const chain of chains) {
   await stopAtEnd(chain.node).start();
   chain.addresses.push(chain.node.address);
@@ -56,29 +52,18 @@ cluster.until = (condition, what) => until(condition, what, LOOK_MS);
 const lock = flags.encrypted ? await encryptShares() : ['--plaintext-shares'];
 await start('start');
 await voteOnAll();
-onEnd(() => checkNone('each answer was the right one', problems));
-if (!flags['start-only']) await live(lock);
-
-async function live(lock) {
-  await during('refresh', () => refreshShares(cluster));
-  await voteOnAll();
-  const lost = names.at(-1);
-  await cluster.lose(lost);
-  await during('replacement', () => changeMembers(cluster, { flags: ['--remove', lost], added: ['newcomer'], lock }));
-  await voteOnAll();
-  await refuseConflicts();
-  await backUp();
-  await recover();
-  await refuseConflicts();
-  await voteOnAll();
-  await refuseConflicts();
-}
-
-function passphraseFile() {
-  const file = join(cluster.directory, 'passphrase');
-  writeFileSync(file, PASSPHRASE, { mode: 0o600 });
-  return file;
-}
+await during('refresh', () => refreshShares(cluster));
+await voteOnAll();
+const lost = names.at(-1);
+await cluster.lose(lost);
+await during('replacement', () => changeMembers(cluster, { flags: ['--remove', lost], added: ['newcomer'], lock }));
+await voteOnAll();
+await refuseConflicts();
+await backUp();
+await recover();
+await refuseConflicts();
+await voteOnAll();
+await refuseConflicts();
 
 /** @returns the flags that lock the shares of a newcomer */
 async function encryptShares() {
@@ -91,7 +76,7 @@ async function encryptShares() {
       rmSync(join(directory, file));
     }
   }
-  cluster.startFlags = ['--passphrase-file', passphraseFile()];
+  cluster.startFlags = passphraseFlags();
   return cluster.startFlags;
 }
 
@@ -111,27 +96,22 @@ async function during(what, change) {
   const children = [...cluster.processes.values()];
   const [startMs, before] = [performance.now(), cpuMs(children)];
   let [isOver, longestMs] = [false, 0];
-  const voting = (async () => {
-    while (!isOver && problems.length === 0) {
+  const keepVoting = async () => {
+    while (!isOver) {
       const askedMs = performance.now();
       await vote(chains[0]);
       longestMs = Math.max(longestMs, performance.now() - askedMs);
       await sleep(PACE_MS);
     }
-  })();
-  try {
-    await change();
-  } finally {
-    isOver = true;
-    await voting;
-  }
+  };
+  await Promise.all([keepVoting(), change().finally(() => (isOver = true))]);
   const cpu = (cpuMs(children) - before) / children.length;
   const took = seconds(performance.now() - startMs);
   console.log(`${what}: ${took}, ${seconds(cpu)} of CPU on each; the slowest vote took ${longestMs.toFixed(0)} ms`);
 }
 
 async function backUp() {
-  const [out, lock] = [join(cluster.directory, 'backups'), ['--passphrase-file', passphraseFile()]];
+  const [out, lock] = [join(cluster.directory, 'backups'), passphraseFlags()];
   await cluster.must(names[0], 'backup', 'create', '--out', out, ...lock);
   await cluster.must(names[0], 'backup', 'verify', join(out, readdirSync(out)[0]), ...lock);
   pass('a backup is made and verified');
@@ -140,7 +120,7 @@ async function backUp() {
 /** Only the first machine keeps its store. It is given all heights as flags, and no machine asks anything. */
 async function recover() {
   const [first, ...others] = cluster.names;
-  for (const name of cluster.names) await cluster.kill(name);
+  await killAll(cluster);
   for (const name of others) rmSync(join(cluster.home(name), 'store'), { recursive: true });
   const answers = [
     ...chains.flatMap(({ chainId, height }) => ['--floor', `${chainId}=${height + 1n}`]),
@@ -159,45 +139,34 @@ async function recover() {
   console.log(`new shares ${seconds(performance.now() - startMs)} after the recovery began`);
 }
 
-async function onAll(run, atOnce = AT_ONCE) {
-  const left = [...chains];
-  const work = async () => {
-    while (left.length > 0 && problems.length === 0) await run(left.shift());
-  };
-  await Promise.all(Array.from({ length: atOnce }, work));
-  if (problems.length > 0) throw new Error(problems.slice(0, 10).join('\n'));
-}
-
 async function voteOnAll() {
-  const startMs = performance.now();
-  await onAll(vote);
+  const [startMs, left] = [performance.now(), chains.values()];
+  const work = async () => {
+    for (const chain of left) await vote(chain);
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
   pass(`${count} chains have signed, in ${seconds(performance.now() - startMs)}`);
 }
 
-async function vote(chain) {
-  const answer = await ask(chain, blockOf(++chain.height));
-  if (answer.kind !== 'signed') problems.push(`${chain.chainId} at ${chain.height}: ${JSON.stringify(answer)}`);
+function vote(chain) {
+  return expectAnswer(chain, blockOf(++chain.height), 'signed');
 }
 
 async function refuseConflicts() {
   // A refusal at a floor comes only at the request's deadline, so all chains wait together.
-  await onAll(async (chain) => {
-    const { kind } = await ask(chain, blockOf('another'));
-    if (kind !== 'refused') problems.push(`${chain.chainId}, another block at ${chain.height}: ${kind}`);
-  }, count);
+  await Promise.all(chains.map((chain) => expectAnswer(chain, blockOf('another'), 'refused')));
   pass(`${count} chains are refused a conflict`);
 }
 
 /** The node verifies the signature. */
-async function ask({ node, height }, blockId) {
-  for (let tries = 1; ; tries++) {
-    try {
-      return await node.signVote({ type: 'prevote', height, round: 0, blockId, timestamp: TIMESTAMP });
-    } catch (error) {
-      if (tries === TRIES_MAX || String(error).includes('SIGNATURE_INVALID'))
-        return { kind: 'failed', reason: String(error) };
-    }
-  }
+async function expectAnswer({ chainId, node, height }, blockId, expected) {
+  const ask = (tries) =>
+    node.signVote({ type: 'prevote', height, round: 0, blockId, timestamp: TIMESTAMP }).catch((error) => {
+      if (tries === TRIES_MAX || String(error).includes('SIGNATURE_INVALID')) throw error;
+      return ask(tries + 1);
+    });
+  const { kind, description } = await ask(1);
+  equal(kind, expected, `${chainId} at ${height}: expected it ${expected}, found it ${kind}: ${description}`);
 }
 
 function seconds(ms) {

@@ -2,20 +2,15 @@
 // operator types (docs/move-in.md#from-horcrux). Its cosigners sign for the same validator, and
 // nothing that Horcrux can have signed. Then they get new shares, and one of them dies.
 
+import { equal, match } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { signingCluster } from '../support/fixture.mjs';
-import {
-  CHAIN,
-  clusterOfShards,
-  files,
-  importShards,
-  LAST_HEIGHT as last,
-  writeHorcruxHomes,
-} from '../support/horcrux.mjs';
+import { CHAIN, clusterOfShards, files, importShards, LAST_HEIGHT, writeHorcruxHomes } from '../support/horcrux.mjs';
 import { refreshShares } from '../support/members.mjs';
-import { fail, suite, temporaryDirectory } from '../support/suite.mjs';
+import { suite, temporaryDirectory } from '../support/suite.mjs';
 import { blockOf } from '../support/validator.mjs';
+import { restart } from './steps.mjs';
 
 /** Heights that are voted for in each part. */
 const HEIGHTS = 20;
@@ -29,19 +24,17 @@ await importShards(cluster, homes, ['--plaintext-shares']);
 await cluster.startAll();
 
 const [node] = validator.nodes;
-const key = Buffer.from(await node.getPublicKey()).toString('base64');
-const expected = files['priv_validator_key.json'].pub_key.value;
-if (key !== expected) fail(`expected the key ${expected}, found ${key}`);
+equal((await node.getPublicKey()).toBase64(), files['priv_validator_key.json'].pub_key.value);
 // Horcrux may have signed one height more than it wrote down.
-for (const height of [last, last + 1n]) {
+for (const height of [LAST_HEIGHT, LAST_HEIGHT + 1n]) {
   const timestamp = { seconds: 1n, nanos: 0 };
   const answer = await node.signVote({ type: 'precommit', height, round: 9, blockId: blockOf(height), timestamp });
-  if (answer.kind !== 'refused') fail(`height ${height}: expected a refusal, found ${answer.kind}`);
+  equal(answer.kind, 'refused', `height ${height} is not refused`);
 }
 // The first height that a node asks a new cluster for may be refused. It asked for that above.
-chain.height = last + 1n;
+chain.height = LAST_HEIGHT + 1n;
 await vote(HEIGHTS, STEPS);
-await horcruxSignedOn();
+await restart(cluster, 'alpha', horcruxSignedOn);
 await refreshShares(cluster);
 await vote(HEIGHTS, STEPS);
 await cluster.kill('beta');
@@ -50,12 +43,9 @@ await contest('the kill of beta');
 
 /** Somebody has left Horcrux running. The next import on a cosigner that takes part says so. */
 async function horcruxSignedOn() {
-  await cluster.kill('alpha');
-  const state = { ...files.state[`${CHAIN}_share_sign_state.json`], height: `${last + 1000n}` };
+  const state = { ...files.state[`${CHAIN}_share_sign_state.json`], height: `${LAST_HEIGHT + 1000n}` };
   writeFileSync(join(homes[0], 'state', `${CHAIN}_share_sign_state.json`), JSON.stringify(state));
   const { status, stderr } = await cluster.runBeside('alpha', 'keys', 'import', '--from', 'horcrux', homes[0]);
-  if (status !== 1 || !stderr.includes('Horcrux has signed after this cosigner began to'))
-    fail(`expected a refusal while Horcrux signs, found ${status}: ${stderr}`);
-  cluster.start('alpha');
-  await cluster.untilReady('alpha');
+  match(stderr, /Horcrux has signed after this cosigner began to/);
+  equal(status, 1);
 }

@@ -3,7 +3,7 @@
 // first, and then for good. Exit code 0 only if no vote was missed, refused or signed twice.
 
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { Cluster, program } from '../support/cluster.mjs';
@@ -11,6 +11,7 @@ import { signingCluster } from '../support/fixture.mjs';
 import { files } from '../support/horcrux.mjs';
 import { refreshShares } from '../support/members.mjs';
 import { suite } from '../support/suite.mjs';
+import { passphraseFlags, restart, secretFile } from './steps.mjs';
 
 const CHAINS = 33;
 const BLOCK_MS = 250;
@@ -18,35 +19,18 @@ const BLOCK_MS = 250;
 suite({ parts: ['life with 33 chains and encrypted shares'] });
 // Its homes are made below, from a list of chains.
 const create = () => new Cluster({ names: ['alpha', 'beta', 'gamma'], command: [program] });
-const { cluster, validator, checker, keepVoting, contest } = await signingCluster({
-  chainId: 'chain-0',
-  create,
-  start: false,
-});
-const write = (name, text) => {
-  writeFileSync(join(cluster.directory, name), text, { mode: 0o600 });
-  return join(cluster.directory, name);
-};
-const configure = (name, change) => {
-  const file = join(cluster.home(name), 'quorumsign.yaml');
-  writeFileSync(file, change(readFileSync(file, 'utf8')));
-};
-const filesOf = (name, pattern) =>
-  readdirSync(join(cluster.home(name), 'shares'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => pattern.test(file))
-    .map((file) => join(cluster.home(name), 'shares', file));
+const made = { chainId: 'chain-0', create, start: false };
+const { cluster, nodes, checker, keepVoting, contest } = await signingCluster(made);
+const sharesOf = (name) => join(cluster.home(name), 'shares');
+const filesOf = (name, pattern) => globSync(join(sharesOf(name), '**', pattern));
 // Not `filesOf`: a directory may vanish while it is read.
-const hasOneEpoch = (name) =>
-  readdirSync(join(cluster.home(name), 'shares')).filter((entry) => !/^(home\.key|sealed-seed-)/.test(entry)).length ===
-  1;
+const isEpoch = (entry) => !/^(home\.key|sealed-seed-)/.test(entry);
+const hasOneEpoch = (name) => readdirSync(sharesOf(name)).filter(isEpoch).length === 1;
 
 async function startBesideDamage() {
-  const [file] = filesOf('gamma', /chain-7\.age$/);
+  const [file] = filesOf('gamma', 'chain-7.age');
   const content = readFileSync(file);
-  await cluster.kill('gamma');
-  writeFileSync(file, 'damaged');
-  cluster.start('gamma');
-  await cluster.untilReady('gamma');
+  await restart(cluster, 'gamma', () => writeFileSync(file, 'damaged'));
   await contest('a start beside a damaged share');
   const { chains, badChains } = await cluster.status('gamma');
   assert.deepEqual([chains.length, badChains.map(({ chainId }) => chainId)], [CHAINS - 1, ['chain-7']]);
@@ -61,12 +45,12 @@ async function startBesideDamage() {
 async function removeForGood() {
   const leader = await cluster.untilLeader();
   for (const name of new Set([leader, ...cluster.names])) {
-    configure(name, (text) => text.replace('  - chainId: "chain-9"\n    nodes: []\n', ''));
+    cluster.configure('  - chainId: "chain-9"\n    nodes: []\n', '', [name]);
     assert.equal((await cluster.must(name, 'config', 'reload')).trim(), 'chain chain-9 removed');
     await contest(`the removal of a chain on ${name}`);
   }
   for (const name of cluster.names) {
-    for (const file of filesOf(name, /chain-9\./)) rmSync(file);
+    for (const file of filesOf(name, 'chain-9.*')) rmSync(file);
     assert.match(await cluster.must(name, 'config', 'reload'), /chain-9 is forgotten/);
     await contest(`the removal of its shares on ${name}`);
   }
@@ -74,24 +58,24 @@ async function removeForGood() {
   await contest('the refresh');
   for (const name of cluster.names) {
     await cluster.until(() => hasOneEpoch(name), `the shares of ${name}`);
-    assert.equal(filesOf(name, /\.age$/).length, CHAINS - 1);
-    assert.deepEqual(filesOf(name, /chain-9\./), []);
+    assert.equal(filesOf(name, '*.age').length, CHAINS - 1);
+    assert.deepEqual(filesOf(name, 'chain-9.*'), []);
   }
 }
 
-const key = write('key.json', JSON.stringify(files['priv_validator_key.json']));
+const key = secretFile(JSON.stringify(files['priv_validator_key.json']));
 const list = Array.from({ length: CHAINS }, (_, at) => ({
   chainId: `chain-${at}`,
   key,
   neverSigned: true,
-  nodes: at === 0 ? validator.nodes.map(({ address }) => address) : [],
+  nodes: at === 0 ? nodes : [],
 }));
-const lock = ['--passphrase-file', write('pass', 'correct horse battery')];
-const chains = ['--chains', write('chains.yaml', JSON.stringify(list))];
+const lock = passphraseFlags();
+const chains = ['--chains', secretFile(JSON.stringify(list))];
 await cluster.createHomes(['--cluster', 'fleet', '--threshold', '2', ...chains, ...lock]);
 // With a backup key, a start also encrypts anew each share that seems to lack it.
 const backup = await identityToRecipient(await generateX25519Identity());
-for (const name of cluster.names) configure(name, (text) => text.replace('backup: []', `backup: [${backup}]`));
+cluster.configure('backup: []', `backup: [${backup}]`);
 cluster.startFlags = lock;
 await cluster.startAll();
 await refreshShares(cluster);

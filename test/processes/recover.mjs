@@ -4,14 +4,15 @@
 //
 // The members have changed before. So the files of the first day do not name all of them.
 
+import { equal, match } from 'node:assert/strict';
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { signingCluster } from '../support/fixture.mjs';
 import { changeMembers } from '../support/members.mjs';
-import { fail, suite } from '../support/suite.mjs';
+import { suite } from '../support/suite.mjs';
 import { blockOf } from '../support/validator.mjs';
+import { killAll, startInVain } from './steps.mjs';
 
-const LEFT = ['beta', 'delta'];
 const LOST = 'alpha';
 
 suite({ parts: ['the validator signs again after too few stores were left'] });
@@ -24,33 +25,27 @@ await vote(10);
 // A sentry that still waits would ask again after the recovery, below the floor.
 await validator.pending;
 
-for (const name of cluster.names) await cluster.kill(name);
+await killAll(cluster);
 const old = join(cluster.directory, 'old');
 renameSync(cluster.home(LOST), old);
-cluster.names = LEFT;
+cluster.names = ['beta', 'delta'];
 rmSync(join(cluster.home('beta'), 'store'), { recursive: true });
 
 const floor = chain.height + 2n;
-const recover = async (name, ...flags) =>
-  JSON.parse(await cluster.must(name, 'recover', ...flags, '--yes', '-o', 'json')).epoch;
+const recover = (name, ...flags) => cluster.must(name, 'recover', ...flags, '--yes', '-o', 'json').then(JSON.parse);
 const answers = ['--floor', `${floor}`, '--lost', LOST, '--restored', 'beta', '--destroyed', 'beta'];
-const epochs = new Set(await Promise.all([recover('beta'), recover('delta', ...answers)]));
-if (epochs.size !== 1) fail(`expected one epoch on all machines, found ${[...epochs].join(' and ')}`);
-for (const name of LEFT) cluster.start(name);
-await cluster.untilReady(...LEFT);
+const [beta, delta] = await Promise.all([recover('beta'), recover('delta', ...answers)]);
+equal(beta.epoch, delta.epoch);
+await cluster.startAll();
 for (const each of [chain.height, floor]) {
   const answer = await validator.proposeAt(0, each, blockOf(each + 1000n));
-  if (answer.kind !== 'refused') fail(`height ${each}, the floor is ${floor}: ${JSON.stringify(answer)}`);
+  equal(answer.kind, 'refused', `height ${each} is not refused, and the floor is ${floor}`);
 }
 chain.height = floor;
 await vote(10);
-console.log(`${LEFT.join(' and ')} sign again from height ${floor + 1n} on`);
 
 cluster.adopt(LOST, old);
-const child = cluster.start(LOST);
-await cluster.until(() => child.ended !== undefined, `${LOST} to end on its old store`);
-const said = cluster.log(LOST).includes('were recovered without this store');
-if (child.ended !== '3' || !said) fail(`${LOST} on its old store: expected FENCED, found ${child.ended}`);
+match(await startInVain(cluster, LOST, 3), /were recovered without this store/);
 await vote(5);
 await cluster.lose(LOST);
 await changeMembers(cluster, { renewed: [LOST] });
@@ -58,4 +53,3 @@ await changeMembers(cluster, { renewed: [LOST] });
 await cluster.kill('beta');
 await vote(10);
 await contest('the replacement');
-console.log(`${LOST} is replaced, and signs`);

@@ -1,58 +1,60 @@
-// Puts the disk of a cosigner back to an older state, with real processes and files. The cosigner
-// must end with exit code 3, and its message must name the way out. With the new home that it gets
-// there, it signs again.
+// A cosigner comes back on an older disk, or on an emptied one, with real processes and files. It must end with
+// FENCED and exit code 3, while the others sign.
 
+import { match, ok } from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { signingCluster } from '../support/fixture.mjs';
 import { changeMembers } from '../support/members.mjs';
-import { fail, suite } from '../support/suite.mjs';
+import { suite, test } from '../support/suite.mjs';
+import { restart, startInVain } from './steps.mjs';
 
-suite({ parts: ['a cosigner on an older disk is fenced, and renewed'] });
-const { cluster, vote, contest } = await signingCluster({ chainId: 'rollback-1' });
-const ready = (name) => cluster.untilReady(name);
-const restartOn = async (name, change) => {
+suite();
+
+await test('a cosigner on an older disk is fenced, and signs again with the way out that it names', async () => {
+  const { cluster, vote, contest } = await signingCluster({ chainId: 'rollback-1' });
+  await vote(20);
+  const leader = await cluster.untilLeader();
+  const [name, other] = cluster.names.filter((each) => each !== leader);
+  const [store, image] = [join(cluster.home(name), 'store'), join(cluster.directory, 'image')];
+  await restart(cluster, name, () => cpSync(store, image, { recursive: true }));
+  await contest(`the restart of ${name}`);
+  // The other cosigners remember how far this store was, and write that to disk with the next vote.
+  // A rollback of the newest batches only may go unnoticed.
+  await vote(20);
   await cluster.kill(name);
-  change?.();
-  return cluster.start(name);
-};
-
-await vote(20);
-const leader = await cluster.untilLeader();
-const [name, other] = cluster.names.filter((each) => each !== leader);
-const store = join(cluster.home(name), 'store');
-const image = join(cluster.directory, 'image');
-await restartOn(name, () => cpSync(store, image, { recursive: true }));
-await ready(name);
-await contest(`the restart of ${name}`);
-await vote(20);
-// The other cosigners remember how far this store was, and write that to disk with the next vote.
-// A rollback of the newest batches only may go unnoticed.
-const child = await restartOn(name, () => {
   rmSync(store, { recursive: true });
   cpSync(image, store, { recursive: true });
-});
-await cluster.until(async () => child.ended !== undefined, `${name} to end`);
-const said =
-  cluster
-    .log(name)
-    .split('\n')
-    .find((line) => line.includes('FENCED')) ?? '';
-console.log(`${name} on an older disk ended with ${child.ended}: ${said.slice(0, 400)}`);
-if (child.ended !== '3') fail(`expected exit code 3, found ${child.ended}`);
-if (!said.includes(`members change --renew ${name}`)) fail('the message does not name the way out');
-await contest(`the start of ${name} on an older disk`);
-await vote(5);
+  match(await startInVain(cluster, name, 3), new RegExp(`FENCED.*members change --renew ${name}`));
+  await contest(`the start of ${name} on an older disk`);
+  await vote(5);
 
-await cluster.lose(name);
-await changeMembers(cluster, { renewed: [name] });
-await contest(`the renewal of ${name}`);
-// Without the third cosigner every signature needs the one that is back.
-await cluster.kill(other);
-await vote(10);
-await contest(`the kill of ${other}`);
-cluster.start(other);
-await ready(other);
-await contest(`the restart of ${other}`);
-const { peers } = await cluster.status(leader);
-if (peers.some(({ fenced }) => fenced)) fail(`still refused: ${JSON.stringify(peers)}`);
+  await cluster.lose(name);
+  await changeMembers(cluster, { renewed: [name] });
+  await contest(`the renewal of ${name}`);
+  // Without the third cosigner every signature needs the one that is back.
+  await restart(cluster, other, async () => {
+    await vote(10);
+    await contest(`the kill of ${other}`);
+  });
+  await contest(`the restart of ${other}`);
+  const { peers } = await cluster.status(leader);
+  ok(!peers.some(({ fenced }) => fenced), `still refused: ${JSON.stringify(peers)}`);
+});
+
+await test('a cosigner on an emptied volume is fenced, however often Kubernetes starts it', async () => {
+  const { cluster, vote, contest } = await signingCluster({ chainId: 'emptied-1' });
+  await vote(10);
+  const leader = await cluster.untilLeader();
+  const name = cluster.names.find((each) => each !== leader);
+  await cluster.kill(name);
+  for (let start = 1; start <= 8; start++) {
+    if (start % 4 === 1) {
+      rmSync(join(cluster.home(name), 'store'), { recursive: true });
+      await cluster.must(name, 'store', 'init', '--never-signed');
+    }
+    match(await startInVain(cluster, name, 3), /FENCED/);
+    await contest(`start ${start} of ${name} on an emptied volume`);
+    await vote();
+  }
+});

@@ -1,37 +1,28 @@
 // Runs `leader transfer` several times, and stops each cosigner gracefully in turn, all under load.
 // No vote may be missed or refused.
 
+import { deepEqual } from 'node:assert/strict';
 import { sleep } from '../support/cluster.mjs';
 import { signingCluster } from '../support/fixture.mjs';
-import { fail, suite } from '../support/suite.mjs';
+import { suite } from '../support/suite.mjs';
+import { restart, stopGracefully } from './steps.mjs';
 
 suite({ parts: ['leader transfers and graceful stops cost no vote'] });
 const { cluster, keepVoting, contest } = await signingCluster({ chainId: 'transfer-1' });
 const stopVoting = keepVoting(0, ['precommit']);
-for (let i = 0; i < 6; i++) {
+for (let left = 6; left > 0; left--) {
   await sleep(500);
   const leader = await cluster.untilLeader();
-  const { status, stderr } = await cluster.runBeside(leader, 'leader', 'transfer');
-  if (status !== 0) fail(`leader transfer on ${leader}: ${stderr}`);
-  await cluster.until(
-    async () => ![undefined, leader].includes(await cluster.leader()),
-    `another leader than ${leader}`,
-  );
+  await cluster.must(leader, 'leader', 'transfer');
+  await cluster.until(async () => ![undefined, leader].includes(await cluster.leader()), 'another leader');
   await contest(`the transfer from ${leader}`);
 }
 for (const name of cluster.names) {
-  const child = cluster.processes.get(name);
-  const ended = new Promise((resolve) => child.once('exit', resolve));
-  child.kill('SIGTERM');
-  const code = await ended;
-  if (code !== 0) fail(`${name} ended with ${code} after SIGTERM`);
+  await stopGracefully(cluster, name);
   await contest(`the stop of ${name}`);
-  cluster.start(name);
-  await cluster.untilReady(name);
+  await restart(cluster, name);
   await contest(`the restart of ${name}`);
 }
 await stopVoting();
-const [name] = cluster.names;
-console.log(cluster.run(name, 'status').stdout);
-const json = JSON.parse(cluster.run(name, 'status', '-o', 'json').stdout);
-if (json.cosigner !== name || json.chains.length !== 1) fail('status -o json says something else');
+const { cosigner, chains } = JSON.parse(await cluster.must('alpha', 'status', '-o', 'json'));
+deepEqual([cosigner, chains.length], ['alpha', 1]);
