@@ -2,47 +2,37 @@
 // what its status says, and no vote is missed.
 
 import { match } from 'node:assert/strict';
-import { Cluster, HEIGHT_JUMP, program } from '../support/cluster.mjs';
-import { NAMES, roll, stopCosigner } from './operator.mjs';
-import { TestChain } from './test-chain.mjs';
+import { stopGracefully } from '../processes/steps.mjs';
+import { program } from '../support/cluster.mjs';
+import { signingCluster } from '../support/fixture.mjs';
+import { AS_CREATED, NAMES, roll, voteOn } from './operator.mjs';
 
-const BLOCK_MS = 500;
-const BLOCKS_BETWEEN = 4;
+const PACE_MS = 450;
 
-/** @param {{ tooOld: string, older: string, keep: boolean }} row - `older`: the program of release 0.4.0 */
-export async function refusedPeers({ tooOld, older, keep }) {
-  const chain = new TestChain('refused-1', BLOCK_MS);
+export async function refusedPeers(tooOld, oldestPeer) {
+  const { cluster, ...chain } = await signingCluster({
+    ...AS_CREATED,
+    chainId: 'refused-1',
+    command: [tooOld.program],
+  });
+  const between = voteOn(cluster, chain, PACE_MS);
   const [first, ...others] = NAMES;
-  let cluster;
-  try {
-    const made = { chainId: chain.chainId, nodes: await chain.listen(), names: NAMES, heightJump: HEIGHT_JUMP };
-    cluster = await Cluster.create({ ...made, command: [tooOld] });
-    await cluster.startAll();
-    chain.vote();
-    const between = async (after) => {
-      await chain.blocks(cluster, BLOCKS_BETWEEN);
-      await chain.contest(after);
-    };
-    await between('the start');
-
-    await stopCosigner(cluster, first);
-    cluster.useProgram(program);
+  const restartFirstAs = async (next) => {
+    await stopGracefully(cluster, first);
+    cluster.useProgram(next);
     cluster.start(first);
-    const steps = others.map((name) => `${name} runs a release before 0.4.0. Install 0.4.0 on every cosigner first`);
-    await cluster.until(async () => steps.every((step) => cluster.log(first).includes(step)), 'the refusals');
-    await between('the refusal');
-    const { stdout } = await cluster.runBeside(first, 'status');
-    for (const step of steps) match(stdout, new RegExp(step));
+  };
+  await between('the start');
 
-    await stopCosigner(cluster, first);
-    cluster.useProgram(older);
-    cluster.start(first);
-    await cluster.untilReady(...NAMES);
-    await between('the way back');
-    await roll(cluster, { program: older, order: others, between });
-    return await chain.outcome();
-  } finally {
-    await chain.stop();
-    await cluster?.stop({ keep: keep || cluster.hasFailed });
-  }
+  await restartFirstAs(program);
+  const steps = others.map((name) => `${name} runs a release before 0.4.0. Install 0.4.0 on every cosigner first`);
+  await cluster.until(() => steps.every((step) => cluster.log(first).includes(step)), 'the refusals');
+  await between('the refusal');
+  const { stdout } = await cluster.runBeside(first, 'status');
+  for (const step of steps) match(stdout, new RegExp(step));
+
+  await restartFirstAs(oldestPeer.program);
+  await cluster.untilReady(...NAMES);
+  await between('the way back');
+  await roll(cluster, oldestPeer.program, others, between);
 }
