@@ -2,9 +2,10 @@
 // on at the new master without a restart, and the stream there must have every event once and in
 // order. `--only TEXT`: the checks whose name has this text, as `valkey with Sentinels`.
 
+import { equal, match } from 'node:assert/strict';
 import { connect, createServer } from 'node:net';
 import { connectRedis } from '../../packages/daemon/dist/redis/connection.js';
-import { skip, suite } from '../support/suite.mjs';
+import { onEnd, skip, suite } from '../support/suite.mjs';
 import { until } from '../support/until.mjs';
 import { Lab, MASTER } from './lab.mjs';
 import { checkModes } from './modes.mjs';
@@ -23,7 +24,7 @@ async function underLoad(lab, settings, [old, next], fail) {
   await lab.untilInfo(next, 'role:master');
   await feed.untilFlowsTo(next);
   const seconds = (performance.now() - beganMs) / 1000;
-  await feed.untilAllIn(next);
+  await feed.untilAllIn(next.admin);
   await feed.checkSigned();
   await lab.checkNothingDenied(next);
   return `${feed.height} events, each once; they came again after ${seconds.toFixed(0)} s`;
@@ -47,10 +48,10 @@ async function behindOneAddress(lab) {
     }),
   );
   const promote = async () => {
-    await lab.admin(next).replicaof('NO', 'ONE');
+    await next.admin.replicaof('NO', 'ONE');
     target = next;
   };
-  const demote = () => lab.admin(old).replicaof('127.0.0.1', next.port);
+  const demote = () => old.admin.replicaof('127.0.0.1', next.port);
   return { settings: { urls: [`redis://127.0.0.1:${port}`] }, old, next, promote, demote };
 }
 
@@ -59,7 +60,7 @@ async function withSentinel(lab) {
   const old = await lab.server();
   const next = await lab.replicaOf(old);
   const sentinel = await lab.sentinel(old.port);
-  const ask = (...words) => lab.admin(sentinel).call('SENTINEL', ...words);
+  const ask = (...words) => sentinel.admin.call('SENTINEL', ...words);
   await until('the Sentinel to know the replica', async () => {
     const [replica = []] = await ask('REPLICAS', MASTER);
     return replica[replica.indexOf('master-link-status') + 1] === 'ok';
@@ -92,17 +93,13 @@ const FAILOVERS = {
     const unset = { sentinel: undefined, sentinelPassword: undefined, ca: undefined };
     const client = connectRedis({ ...lab.login, ...unset, ...settings, username: undefined, password: undefined });
     const call = (command, ...args) => client.run((redis) => redis.call(command, ...args)).catch(String);
-    try {
-      await call('MULTI');
-      await call('SET', 'a', '1');
-      await promote().then(demote);
-      const answer = await call('EXEC');
-      if (!/READONLY/.test(String(answer))) throw new Error(`the replica answered ${answer}`);
-      await until('a write to succeed', async () => (await call('SET', 'a', '2')) === 'OK');
-      if ((await lab.admin(next).get('a')) !== '2') throw new Error('the new master does not have the write');
-    } finally {
-      client.close();
-    }
+    onEnd(() => client.close());
+    await call('MULTI');
+    await call('SET', 'a', '1');
+    await promote().then(demote);
+    match(String(await call('EXEC')), /READONLY/);
+    await until('a write to succeed', async () => (await call('SET', 'a', '2')) === 'OK');
+    equal(await next.admin.get('a'), '2');
   },
   async 'with Sentinels: they are told to fail over'(lab) {
     const { settings, old, next, ask } = await withSentinel(lab);
@@ -113,8 +110,8 @@ const FAILOVERS = {
     // No +switch-master comes, and no connection is closed: only READONLY tells the feed.
     return underLoad(lab, settings, [old, next], async () => {
       await ask('REMOVE', MASTER);
-      await lab.admin(next).replicaof('NO', 'ONE');
-      await lab.admin(old).replicaof('127.0.0.1', next.port);
+      await next.admin.replicaof('NO', 'ONE');
+      await old.admin.replicaof('127.0.0.1', next.port);
       await ask('MONITOR', MASTER, '127.0.0.1', next.port, 1);
     });
   },
@@ -133,12 +130,11 @@ const FAILOVERS = {
   async 'with Sentinels: they lose the master, which goes on taking writes'(lab) {
     const { settings, old, next } = await withSentinel(lab);
     return underLoad(lab, settings, [old, next], async () => {
-      await lab.admin(old).acl('SETUSER', 'default', 'off');
-      await lab.admin(old).client('KILL', 'USER', 'default');
+      await old.admin.acl('SETUSER', 'default', 'off');
+      await old.admin.client('KILL', 'USER', 'default');
     });
   },
-  'as a Cluster: a replica is told to take over': (lab) =>
-    asCluster(lab, (_, next) => lab.admin(next).cluster('FAILOVER')),
+  'as a Cluster: a replica is told to take over': (lab) => asCluster(lab, (_, next) => next.admin.cluster('FAILOVER')),
   'as a Cluster: the master is killed': (lab) => asCluster(lab, (old) => old.kill()),
   'as a Cluster: the master hangs': (lab) => asCluster(lab, hang),
 };

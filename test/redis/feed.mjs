@@ -1,10 +1,12 @@
 // A history that a test writes, and the product's thread that sends it.
 
-import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { deepEqual } from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { silentLogger, systemClock } from '@quorumsign/base';
 import { RedisThread } from '@quorumsign/daemon/redis';
 import { HistoryWriter } from '@quorumsign/home/history';
+import { onEnd, temporaryDirectory } from '../support/suite.mjs';
 import { until } from '../support/until.mjs';
 
 const SEND_MS_MAX = 60_000;
@@ -12,23 +14,28 @@ const SIGNER = { chain: 'one-1', key: Buffer.alloc(32).toString('base64') };
 /** 200 events a second. */
 const LOAD_MS = 5;
 
+/** @param {string} directory - of a history */
+export function linesOf(directory) {
+  const files = readdirSync(directory).sort();
+  return files.flatMap((file) => readFileSync(join(directory, file), 'utf8').split('\n').slice(0, -1));
+}
+
 export class Feed {
+  directory = temporaryDirectory('history');
   height = 0;
   #load;
-  #isClosed = false;
+  #closed;
 
-  /** Begins with a few events. @param {import('./lab.mjs').Lab} lab */
-  static async start(lab, settings) {
-    const feed = new Feed(lab, settings);
+  /** Begins with a few events, and lasts until the end of the test. */
+  static async start(settings) {
+    const feed = new Feed(settings);
+    onEnd(() => feed.close());
     for (let left = 3; left > 0; left--) feed.#add();
-    await until('the history to be written', () => feed.#written().length === feed.height);
-    feed.thread.wake();
+    await feed.#send();
     return feed;
   }
 
-  constructor(lab, settings) {
-    this.lab = lab;
-    this.directory = mkdtempSync(join(lab.folder, 'history-'));
+  constructor(settings) {
     const { directory } = this;
     const deps = { clock: systemClock, logger: silentLogger };
     this.writer = new HistoryWriter({ directory, bytesMax: 1e9 }, { ...deps, date: () => new Date() });
@@ -41,10 +48,9 @@ export class Feed {
     this.writer.add({ kind: 'signed', ...SIGNER, ...vote, node: 'a-node', ms: 1, bytes: 'AA==', signature: 'AA==' });
   }
 
-  #written() {
-    return readdirSync(this.directory)
-      .sort()
-      .flatMap((file) => readFileSync(join(this.directory, file), 'utf8').split('\n').slice(0, -1));
+  async #send() {
+    await until('the history to be written', () => linesOf(this.directory).length === this.height);
+    this.thread.wake();
   }
 
   startLoad() {
@@ -57,42 +63,36 @@ export class Feed {
   /** Waits until an event that is written from now on has come to this server. */
   async untilFlowsTo(server) {
     const { height } = this;
-    await this.#until('new events', async () => (await this.lab.admin(server).xlen('quorumsign')) > height);
+    await this.until('new events', async () => (await server.admin.xlen('quorumsign')) > height);
   }
 
-  /** Ends the load, and waits until the stream has every event once and in order. */
-  async untilAllIn(server, db = 0) {
+  /** Ends the load, and waits until the stream has every event once and in order. @param admin - a connection */
+  async untilAllIn(admin) {
     clearInterval(this.#load);
-    await until('the history to be written', () => this.#written().length === this.height);
-    this.thread.wake();
-    const admin = this.lab.admin(server, db);
-    await this.#until('every event', async () => (await admin.xlen('quorumsign')) >= this.height);
+    await this.#send();
+    await this.until('every event', async () => (await admin.xlen('quorumsign')) >= this.height);
     const found = (await admin.xrange('quorumsign', '-', '+')).map(([, fields]) => fields.at(-1));
-    if (found.join('\n') !== this.#written().join('\n'))
-      throw new Error(`the stream has ${found.length} events, which are not the ${this.height} of the history`);
-    await this.#until('the warning to end', () => this.thread.problem === undefined);
+    deepEqual(found, linesOf(this.directory));
+    await this.until('the warning to end', () => this.thread.problem === undefined);
   }
 
   /** What a start reads, and what `state reset` deletes. */
   async checkSigned() {
-    const heights = async () =>
-      (await this.thread.readSigned([SIGNER], SEND_MS_MAX)).map(({ height }) => height).join();
-    if ((await heights()) !== String(this.height)) throw new Error('Redis does not have the last signature');
+    const heights = async () => (await this.thread.readSigned([SIGNER], SEND_MS_MAX)).map(({ height }) => `${height}`);
+    deepEqual(await heights(), [`${this.height}`]);
     await this.thread.forgetSigned([SIGNER], SEND_MS_MAX);
-    if ((await heights()) !== '') throw new Error('Redis still has the last signature');
+    deepEqual(await heights(), []);
   }
 
-  #until(what, holds) {
-    return until(what, holds, SEND_MS_MAX).catch((error) => {
+  until(what, holds, msMax = SEND_MS_MAX) {
+    return until(what, holds, msMax).catch((error) => {
       throw new Error(`${error.message}; the feed says: ${this.thread.problem}`);
     });
   }
 
-  async close() {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+  close() {
     clearInterval(this.#load);
-    await this.writer.close();
-    await this.thread.close(100);
+    this.#closed ??= this.writer.close().then(() => this.thread.close(100));
+    return this.#closed;
   }
 }

@@ -1,16 +1,15 @@
 // The servers and feeds of one check. Feeds log in as the user of docs/monitoring.md#redis.
 
-import { execFileSync } from 'node:child_process';
+import { deepEqual } from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { Lab as Certificates } from '../certs/lab.mjs';
+import { secretFile } from '../processes/steps.mjs';
 import { freePorts } from '../support/cluster.mjs';
-import { onEnd, pass, temporaryDirectory, test } from '../support/suite.mjs';
+import { onEnd, pass, test } from '../support/suite.mjs';
 import { until } from '../support/until.mjs';
 import { Feed } from './feed.mjs';
-import { RedisServer, userOfTheManual } from './server.mjs';
+import { PASSWORD, RedisServer, USER_OF_THE_MANUAL } from './server.mjs';
 
-export const PASSWORD = 'a-password-of-this-test';
 export const MASTER = 'the-master';
 const SENTINEL_PASSWORD = 'a-password-of-the-sentinels';
 const SLOTS = 16384;
@@ -18,11 +17,8 @@ const SLOTS = 16384;
 const DOWN_MS = 3000;
 
 export class Lab {
-  folder = temporaryDirectory('redis-lab');
   bySentinel = { sentinel: MASTER, sentinelPassword: SENTINEL_PASSWORD };
   login = { username: 'quorumsign', password: PASSWORD, name: 'test', cluster: false };
-  #optionsOf = new Map();
-  #admins = new Map();
 
   /** @param {string} product @param {(lab: Lab) => Promise<string | void>} body - throws if it fails */
   static run(product, what, body) {
@@ -31,30 +27,26 @@ export class Lab {
 
   constructor(product) {
     this.product = product;
-    const [key, cert] = ['key.pem', 'cert.pem'].map((name) => join(this.folder, name));
-    const name = ['-subj', '/CN=redis', '-addext', 'subjectAltName=IP:127.0.0.1,DNS:localhost'];
-    execFileSync('openssl', ['req', '-x509', '-newkey', 'ed25519', '-nodes', '-keyout', key, '-out', cert, ...name], {
-      stdio: 'ignore',
-    });
-    const certificate = readFileSync(cert, 'utf8');
+    const made = new Certificates();
+    made.selfSigned('redis', 'Ed25519', '-addext subjectAltName=IP:127.0.0.1,DNS:localhost');
     /** One certificate is the CA, the server's and the client's. */
-    this.pem = { ca: certificate, certificate, key: readFileSync(key, 'utf8') };
+    this.pem = { ca: made.read('redis.pem'), certificate: made.read('redis.pem'), key: made.read('redis-key.pem') };
+    const [cert, key] = [made.path('redis.pem'), made.path('redis-key.pem')];
     // A server asks for a client certificate by default.
-    const files = ['--tls-cert-file', cert, '--tls-key-file', key, '--tls-ca-cert-file', cert];
-    this.tlsArgs = ['--port', '0', '--tls-port', 'PORT', ...files];
+    this.tlsArgs = ['--tls-cert-file', cert, '--tls-key-file', key, '--tls-ca-cert-file', cert];
   }
 
-  async #start(args, { tls, file = undefined, password = undefined }) {
-    const server = await RedisServer.start([...args, ...(tls ? this.tlsArgs : [])], { product: this.product, file });
-    onEnd(() => server.stop());
+  /** @returns a server. Its `admin` is the test's own connection, with all rights */
+  async #start(args, { tls, password = undefined }) {
+    const server = await RedisServer.start([...args, ...(tls ? this.tlsArgs : [])], { product: this.product, tls });
     const { ca, certificate: cert, key } = this.pem;
-    this.#optionsOf.set(server, { password, tls: tls ? { ca, cert, key } : undefined, commandTimeout: 30_000 });
-    await this.admin(server).ping();
+    server.admin = server.client({ password, tls: tls ? { ca, cert, key } : undefined, commandTimeout: 30_000 });
+    await server.admin.ping();
     return server;
   }
 
   server({ tls = false, args = [] } = {}) {
-    return this.#start([...args, '--repl-diskless-sync-delay', '0', ...userOfTheManual(PASSWORD)], { tls });
+    return this.#start([...args, '--repl-diskless-sync-delay', '0', ...USER_OF_THE_MANUAL], { tls });
   }
 
   async replicaOf(master) {
@@ -65,7 +57,6 @@ export class Lab {
 
   /** A Sentinel that decides alone. */
   sentinel(port, { tls = false, host = '127.0.0.1', dialsWithTls = tls } = {}) {
-    const file = join(mkdtempSync(join(this.folder, 'sentinel-')), 'sentinel.conf');
     const lines = [
       `requirepass ${SENTINEL_PASSWORD}`,
       'sentinel resolve-hostnames yes',
@@ -75,8 +66,7 @@ export class Lab {
       `sentinel failover-timeout ${MASTER} 10000`,
       `tls-replication ${dialsWithTls ? 'yes' : 'no'}`,
     ];
-    writeFileSync(file, `${lines.join('\n')}\n`);
-    return this.#start(['--sentinel'], { tls, file, password: SENTINEL_PASSWORD });
+    return this.#start([secretFile(`${lines.join('\n')}\n`), '--sentinel'], { tls, password: SENTINEL_PASSWORD });
   }
 
   /** @returns the masters, then the replicas of the first. That one has all slots but a few */
@@ -91,37 +81,25 @@ export class Lab {
       ];
       nodes.push(await this.server({ tls, args }));
     }
-    const first = this.admin(nodes[0]);
+    const first = nodes[0].admin;
     await first.call('CLUSTER', 'ADDSLOTSRANGE', masters - 1, SLOTS - 1);
     for (let at = 1; at < nodes.length; at++) {
-      if (at < masters) await this.admin(nodes[at]).call('CLUSTER', 'ADDSLOTS', at - 1);
+      if (at < masters) await nodes[at].admin.call('CLUSTER', 'ADDSLOTS', at - 1);
       await first.call('CLUSTER', 'MEET', '127.0.0.1', nodes[at].port, buses[at]);
     }
     const whole = new RegExp(`cluster_state:ok.*cluster_known_nodes:${nodes.length}\\b`, 's');
-    for (const node of nodes)
-      await until('a whole Cluster', async () => whole.test(await this.admin(node).cluster('INFO')));
+    for (const node of nodes) await until('a whole Cluster', async () => whole.test(await node.admin.cluster('INFO')));
     for (const replica of nodes.slice(masters)) {
-      await this.admin(replica).call('CLUSTER', 'REPLICATE', await first.call('CLUSTER', 'MYID'));
+      await replica.admin.call('CLUSTER', 'REPLICATE', await first.call('CLUSTER', 'MYID'));
       await this.untilInfo(replica, 'master_link_status:up');
       for (const node of nodes)
-        await until('the replica to be known', async () => /slave/.test(await this.admin(node).cluster('NODES')));
+        await until('the replica to be known', async () => /slave/.test(await node.admin.cluster('NODES')));
     }
     return nodes;
   }
 
-  /** The test's own connection, with all rights. */
-  admin(server, db = 0) {
-    const key = `${server.port}/${db}`;
-    if (!this.#admins.has(key)) {
-      const client = server.client({ ...this.#optionsOf.get(server), db });
-      this.#admins.set(key, client);
-      onEnd(() => client.disconnect());
-    }
-    return this.#admins.get(key);
-  }
-
   untilInfo(server, line) {
-    return until(line, async () => (await this.admin(server).info('replication')).includes(line), 90_000);
+    return until(line, async () => (await server.admin.info('replication')).includes(line), 90_000);
   }
 
   /** @param {import('node:net').Server} server @returns its port */
@@ -137,15 +115,13 @@ export class Lab {
     return port;
   }
 
-  async feed(settings) {
-    const feed = await Feed.start(this, { ...this.login, ...settings });
-    onEnd(() => feed.close());
-    return feed;
+  feed(settings) {
+    return Feed.start({ ...this.login, ...settings });
   }
 
   /** The client hides some refusals. The server lists all. */
   async checkNothingDenied(server) {
-    const denied = (await this.admin(server).acl('LOG')).filter((entry) => !entry.includes('auth'));
-    if (denied.length > 0) throw new Error(`the ACL of the manual lacks something: ${denied[0].slice(0, 8).join(' ')}`);
+    const denied = (await server.admin.acl('LOG')).filter((entry) => !entry.includes('auth'));
+    deepEqual(denied, [], `the ACL of the manual lacks something: ${denied[0]}`);
   }
 }

@@ -1,34 +1,38 @@
 // Sends a short history to each kind of Redis: one server, behind a Sentinel, and a Redis Cluster.
 // Each wants TLS, a client certificate and the user of the manual.
 
+import { doesNotMatch, equal, ok } from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { until } from '../support/until.mjs';
-import { Lab, PASSWORD } from './lab.mjs';
+import { Lab } from './lab.mjs';
+import { PASSWORD } from './server.mjs';
 
 const SEND_MS_MAX = 30_000;
 const MEMORY_BYTES_MAX = 100e6;
 
-function must(holds, problem) {
-  if (!holds) throw new Error(problem);
-}
-
 /** @param {Lab} lab @param {RegExp} words - of the problem that the feed must name */
 async function refused(lab, settings, words) {
   const feed = await lab.feed(settings);
-  await until(`a problem like ${words}`, () => words.test(feed.thread.problem ?? '')).catch((error) => {
-    throw new Error(`${error.message}; the feed says: ${feed.thread.problem}`);
-  });
+  await feed.until(`a problem like ${words}`, () => words.test(feed.thread.problem ?? ''), SEND_MS_MAX);
   await feed.close();
 }
 
 /** @param {Lab} lab */
-async function works(lab, settings, server, db = 0) {
+async function works(lab, settings, server, admin = server.admin) {
   const feed = await lab.feed(settings);
-  await feed.untilAllIn(server, db);
+  await feed.untilAllIn(admin);
   await feed.checkSigned();
   await feed.close();
   await lab.checkNothingDenied(server);
+}
+
+/** A database that does not exist must not be taken for database 0. @param {Lab} lab */
+async function worksInDatabase0Only(lab, settings, port, server) {
+  const url = `rediss://localhost:${port}`;
+  await refused(lab, { ...lab.pem, ...settings, urls: [`${url}/99`] }, /database 99 cannot be used/);
+  equal(await server.admin.dbsize(), 0);
+  await works(lab, { ...lab.pem, ...settings, urls: [url] }, server);
 }
 
 /**
@@ -41,7 +45,7 @@ async function works(lab, settings, server, db = 0) {
 async function nameSent(lab, settingsFor) {
   const names = [];
   const server = createTlsServer({ cert: lab.pem.certificate, key: lab.pem.key }, (socket) => {
-    names.push(Reflect.get(socket, 'servername'));
+    names.push(socket.servername);
     socket.destroy();
   });
   const feed = await lab.feed({ ...lab.pem, ...(await settingsFor(await lab.listen(server))) });
@@ -64,24 +68,18 @@ const MODES = {
     const url = `redis://127.0.0.1:${server.port}`;
     await refused(lab, { urls: [`${url}/99`] }, /database 99 cannot be used/);
     await refused(lab, { urls: [`${url}/3`], password: `not ${PASSWORD}` }, /WRONGPASS/);
-    must(!/db\d/.test(await lab.admin(server).info('keyspace')), 'something was written');
-    await works(lab, { urls: [`${url}/3`] }, server, 3);
-    must((await lab.admin(server).dbsize()) === 0, 'something was written to database 0');
+    doesNotMatch(await server.admin.info('keyspace'), /db\d/);
+    await works(lab, { urls: [`${url}/3`] }, server, server.client({ db: 3 }));
+    equal(await server.admin.dbsize(), 0);
   },
   async 'behind a Sentinel'(lab) {
     const master = await lab.server({ tls: true });
     const { port } = await lab.sentinel(master.port, { tls: true });
-    const settings = { ...lab.pem, ...lab.bySentinel };
-    await refused(lab, { ...settings, urls: [`rediss://localhost:${port}/99`] }, /database 99 cannot be used/);
-    must((await lab.admin(master).dbsize()) === 0, 'something was written to database 0');
-    await works(lab, { ...settings, urls: [`rediss://localhost:${port}`] }, master);
+    await worksInDatabase0Only(lab, lab.bySentinel, port, master);
   },
   async 'as a Redis Cluster'(lab) {
     const [node] = await lab.cluster(1, 0, { tls: true });
-    const settings = { ...lab.pem, cluster: true };
-    await refused(lab, { ...settings, urls: [`rediss://localhost:${node.port}/99`] }, /database 99 cannot be used/);
-    must((await lab.admin(node).dbsize()) === 0, 'something was written to database 0');
-    await works(lab, { ...settings, urls: [`rediss://localhost:${node.port}`] }, node);
+    await worksInDatabase0Only(lab, { cluster: true }, node.port, node);
   },
   async 'gets its name in TLS, but never an address'(lab) {
     const [node] = await lab.cluster(1, 0, { tls: true });
@@ -96,16 +94,12 @@ const MODES = {
         },
         'a node that the Cluster names': async (port) => {
           const type = host === 'localhost' ? 'hostname' : 'ip';
-          await lab
-            .admin(node)
-            .config('SET', 'cluster-announce-tls-port', port, 'cluster-preferred-endpoint-type', type);
+          await node.admin.config('SET', 'cluster-announce-tls-port', port, 'cluster-preferred-endpoint-type', type);
           return { urls: [`rediss://127.0.0.1:${node.port}`], cluster: true };
         },
       };
-      for (const [way, settingsFor] of Object.entries(ways)) {
-        const name = await nameSent(lab, settingsFor);
-        must(name === (host === 'localhost' && host), `${way} at ${host} got the server name ${name}`);
-      }
+      for (const [way, settingsFor] of Object.entries(ways))
+        equal(await nameSent(lab, settingsFor), host === 'localhost' && host, `${way} at ${host} got a wrong name`);
     }
   },
 };
@@ -129,7 +123,7 @@ async function survives(lab, send) {
   const before = process.memoryUsage().rss;
   const { thread } = await lab.feed({ urls: [`redis://127.0.0.1:${port}`] });
   await until('the fault to be named', () => thread.problem !== undefined, SEND_MS_MAX);
-  must(process.memoryUsage().rss - before < MEMORY_BYTES_MAX, 'it takes too much memory');
+  ok(process.memoryUsage().rss - before < MEMORY_BYTES_MAX, 'it takes too much memory');
 }
 
 /** @param {string} product */

@@ -4,12 +4,13 @@
 // alpha has its passphrase in the store, and 2 of 2 sign. So each signature needs alpha's share.
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
+import { startInVain } from '../processes/steps.mjs';
 import { root } from '../support/cluster.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { blocksOf } from '../support/pages.mjs';
-import { onEnd, pass, skip, suite, temporaryDirectory, test } from '../support/suite.mjs';
+import { pass, skip, suite, temporaryDirectory, test } from '../support/suite.mjs';
 import { run, STORES } from './stores.mjs';
 
 const page = readFileSync(join(root, 'docs', 'backups.md'), 'utf8');
@@ -34,8 +35,7 @@ for (const [heading, { programs, open }] of Object.entries(STORES))
       return skip(heading, `${missing.join(', ')} not found: see What the suites need in test/README.md`);
     const folder = temporaryDirectory('secrets');
     // Nothing else is inherited, so no program finds a real store or real credentials.
-    const lab = { folder, servers: [], env: { PATH, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' } };
-    onEnd(() => lab.servers.map((server) => server.kill('SIGKILL')));
+    const lab = { folder, env: { PATH, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' } };
     const store = await open(lab);
     if (store.skipped === undefined) await follow(heading, store, lab);
     else skip(heading, store.skipped);
@@ -48,13 +48,13 @@ async function follow(heading, store, { folder, env }) {
     await shell(makeSecret.replaceAll('alpha', name), join(folder, name), env);
   }
   const keyFlags = names.flatMap((name) => ['--home-key', `${name}=${join(folder, name, `${name}.json`)}`]);
-  const { cluster, validator, contest } = await signingCluster({ chainId: 'secret-1', names, keyFlags, start: false });
+  const made = { chainId: 'secret-1', names, keyFlags, start: false };
+  const { cluster, chain, vote, contest } = await signingCluster(made);
   const home = cluster.home('alpha');
   const setUp = block(heading, 'sh').replaceAll('/var/lib/quorumsign', home);
   await shell(setUp, join(folder, 'alpha'), { ...env, ...(store.operator ?? store.service) });
   const line = block(heading, 'yaml').replace(/\/usr\/bin\/([\w-]+)/, (_, program) => find(program));
-  const file = join(home, 'quorumsign.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:.*\n/m, `keys:\n${line.replace(/^(?=.)/gm, '  ')}`));
+  cluster.configure(/^keys:.*\n/m, `keys:\n${line.replace(/^(?=.)/gm, '  ')}`, ['alpha']);
   const secret = readFileSync(join(folder, 'alpha', 'pass'), 'utf8').trim();
   rmSync(join(folder, 'alpha'), { recursive: true });
 
@@ -63,30 +63,21 @@ async function follow(heading, store, { folder, env }) {
   cluster.startFlags = ['--passphrase-file', join(folder, 'beta', 'pass')];
   cluster.start('beta');
   cluster.startFlags = [];
-  await restart(cluster, store, validator);
-  await contest('the restart');
-  assert.ok(!cluster.log('alpha').includes(secret), 'the log has no secret');
-  pass('signed; signed with the store away; exit 1 at a restart; signed when it was back');
-}
-
-async function restart(cluster, store, validator) {
-  let height = 0n;
   const signs = async () => {
-    await cluster.untilReady(...cluster.names);
-    await validator.vote('precommit', ++height);
-    assert.deepEqual([...validator.missed, ...validator.refused], []);
-    assert.equal((await cluster.status('alpha')).chains[0].height, String(height));
+    await cluster.untilReady(...names);
+    await vote();
+    assert.equal((await cluster.status('alpha')).chains[0].height, String(chain.height));
   };
   cluster.start('alpha');
   await signs();
   await store.away();
   await signs();
   await cluster.kill('alpha');
-  const failing = cluster.start('alpha');
-  await cluster.until(() => failing.ended !== undefined, 'a start without the store to end');
-  assert.equal(failing.ended, '1', cluster.log('alpha'));
-  assert.match(cluster.log('alpha'), /PASSPHRASE_COMMAND: .* ended with exit code/);
+  assert.match(await startInVain(cluster, 'alpha', 1), /PASSPHRASE_COMMAND: .* ended with exit code/);
   await store.back();
   cluster.start('alpha');
   await signs();
+  await contest('the restart');
+  assert.ok(!cluster.log('alpha').includes(secret), 'the log has no secret');
+  pass('signed; signed with the store away; exit 1 at a restart; signed when it was back');
 }

@@ -1,6 +1,7 @@
 // The secret stores of docs/backups.md#secret-stores, on loopback. `open` starts one, and returns
 // the environment of the operator and of the cosigner, and a way to take the store away and back.
 
+import { equal } from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
@@ -8,32 +9,23 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts } from '../support/cluster.mjs';
-import { sleep } from '../support/patience.mjs';
+import { onEnd } from '../support/suite.mjs';
+import { until } from '../support/until.mjs';
 
-const LOOKS_MAX = 1200;
 const COMMAND_MS_MAX = 120_000;
 
 export const run = (program, args, options) =>
   promisify(execFile)(program, args, { timeout: COMMAND_MS_MAX, ...options });
 
-/** Starts a server, and waits until `isUp` holds. `lab.servers` is for the caller to end. */
+/** Starts a server, and waits until `isUp` holds for what it has printed. */
 async function serve(lab, program, args, env, isUp) {
   const child = spawn(program, args, { env: { ...lab.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
-  lab.servers.push(child);
+  onEnd(() => child.kill('SIGKILL'));
   let said = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (bytes) => (said += bytes));
-  for (let look = 0; look < LOOKS_MAX && child.exitCode === null; look++) {
-    if (await isUp(said)) return { child, said };
-    await sleep(100);
-  }
-  throw new Error(`${program} did not start: ${said}`);
-}
-
-function isListening(port) {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => resolve(socket.end() !== undefined));
-    socket.on('error', () => resolve(false));
-  });
+  await until(`${program} to start`, () => child.exitCode !== null || isUp(said), COMMAND_MS_MAX);
+  equal(child.exitCode, null, `${program} did not start: ${said}`);
+  return { child, said };
 }
 
 async function vault(lab) {
@@ -99,7 +91,7 @@ async function kms(lab) {
     .slice(1)
     .map(Number);
   if (minor < ({ 1: 29, 2: 13 }[major] ?? 0)) return { skipped: 'aws is older than 1.29 or 2.13' };
-  await serve(lab, 'moto_server', ['-H', '127.0.0.1', '-p', String(port)], service, () => isListening(port));
+  await serve(lab, 'moto_server', ['-H', '127.0.0.1', '-p', `${port}`], service, (said) => said.includes('Running on'));
   // moto forgets its keys when it ends. So only the way to it is taken away.
   const relay = createServer((client) => {
     const server = connect(port, '127.0.0.1');

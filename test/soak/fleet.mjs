@@ -8,12 +8,12 @@
 // at the end, and memory has settled. The votes that the events cost depend on the machine, and are only printed.
 
 import { spawnSync } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { commonReasons, summary, votesOf, withNodesProgram } from '../bench/nodes.mjs';
 import { withRig } from '../bench/rig.mjs';
 import { residentMiB } from '../bench/usage.mjs';
-import { sleep } from '../support/cluster.mjs';
 import { refreshShares } from '../support/members.mjs';
-import { check, onEnd, refuse, skip, skipAllIf, suite, test } from '../support/suite.mjs';
+import { check, onEnd, skip, skipAllIf, suite, test, whole } from '../support/suite.mjs';
 
 const CONFLICT_EVERY = 50;
 /** Often, so that the verification of signatures takes the CPU only briefly. */
@@ -28,11 +28,9 @@ const SETTLES_IN_MINUTES = 10;
 
 const { flags } = suite({
   parts: ['many chains are signed for a long time'],
-  flags: { minutes: 30, chains: 200, 'block-ms': 3000 },
+  flags: { minutes: whole(1, 30), chains: whole(1, 200), 'block-ms': whole(1, 3000) },
 });
 const { minutes, chains: count, 'block-ms': blockMs } = flags;
-if (!(minutes >= 1 && Number.isInteger(count) && count > 0 && blockMs >= 1))
-  refuse('expected a number from 1 on after --minutes, --chains and --block-ms');
 const lastsMs = minutes * 60_000;
 /** Missed votes in so much time before and after an event are shown beside it. */
 const aroundMs = Math.max(10_000, 2 * blockMs);
@@ -66,8 +64,7 @@ async function soak(rig) {
 async function disturb(cluster, startMs, signal) {
   const events = [];
   const at = async (part, what, work) => {
-    while (Date.now() < startMs + part * lastsMs && !signal.aborted) await sleep(100);
-    signal.throwIfAborted();
+    await sleep(Math.max(0, startMs + part * lastsMs - Date.now()), undefined, { signal });
     const fromMs = Date.now();
     await work();
     events.push({ what, fromMs, untilMs: Date.now() });
@@ -76,8 +73,7 @@ async function disturb(cluster, startMs, signal) {
   await at(0.05, 'the leader was killed and started again', async () => {
     const leader = await cluster.untilLeader();
     await cluster.kill(leader);
-    await sleep(DOWN_MS);
-    signal.throwIfAborted();
+    await sleep(DOWN_MS, undefined, { signal });
     cluster.start(leader);
     await cluster.untilReady(leader);
   });
@@ -89,8 +85,7 @@ async function watch(nodes, cluster, startMs, seen, signal) {
   const lineMs = Math.min(60_000, lastsMs / 6);
   let told = 0;
   for (let nextLineMs = lineMs; Date.now() < startMs + lastsMs;) {
-    await sleep(SAMPLE_MS);
-    signal.throwIfAborted();
+    await sleep(SAMPLE_MS, undefined, { signal });
     await collect(nodes, seen);
     const atMs = Date.now() - startMs;
     const sizes = new Map(

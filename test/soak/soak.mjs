@@ -9,7 +9,7 @@ import { launched } from '../bench/fleet-cluster.mjs';
 import { residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';
 import { signingCluster } from '../support/fixture.mjs';
-import { check, refuse, suite } from '../support/suite.mjs';
+import { check, number, suite } from '../support/suite.mjs';
 
 const VOTES_PER_SECOND = 5;
 /** Beyond an empty Node, whose own size depends much on its version. */
@@ -21,8 +21,8 @@ const OWN_MIB_MAX = 110;
 const GROWTH_MIB_MAX = 5;
 const SAMPLE_MS = 5000;
 
-const { flags } = suite({ parts: ['the memory of a cluster stays bounded'], flags: { minutes: 30 } });
-if (!(flags.minutes > 0)) refuse('--minutes takes a number above 0.');
+const minutes = number('a number above 0', (value) => value > 0, 30);
+const { flags } = suite({ parts: ['the memory of a cluster stays bounded'], flags: { minutes } });
 const { cluster, validator, contest } = await signingCluster({ chainId: 'soak-1', start: false });
 const emptyMiB = Number(execFileSync(process.execPath, ['-p', 'process.memoryUsage.rss()'], { env: {} })) / 2 ** 20;
 const weightFile = join(cluster.directory, 'weight');
@@ -52,21 +52,11 @@ await validator.pending;
 const liveLate = await weigh();
 
 for (const [name, each] of samples) {
-  const quarter = (at) =>
-    mean(each.slice(Math.floor((each.length * at) / 4), Math.floor((each.length * (at + 1)) / 4)));
-  const [third, last] = [quarter(2), quarter(3)];
-  const most = Math.max(...each);
-  console.log(
-    `${name}: resident at most ${most.toFixed(0)} MiB; third quarter ${third.toFixed(1)}, last ${last.toFixed(1)}`,
-  );
-  const [early, late] = [liveEarly[name], liveLate[name]];
-  console.log(`${name}: live ${early.toFixed(1)} MiB after a third of the time, ${late.toFixed(1)} at the end`);
-  check(
-    `${name} adds under ${OWN_MIB_MAX} MiB to an empty Node's ${emptyMiB.toFixed(0)}`,
-    most - emptyMiB < OWN_MIB_MAX,
-  );
-  check(`the live heap of ${name} does not grow`, late - early <= GROWTH_MIB_MAX);
-  check(`${name} does not grow in the second half`, last - third <= GROWTH_MIB_MAX);
+  const quarter = (at) => mean(each.slice((each.length * at) / 4, (each.length * (at + 1)) / 4));
+  const [own, live, late] = [Math.max(...each) - emptyMiB, liveLate[name] - liveEarly[name], quarter(3) - quarter(2)];
+  check(`${name} adds ${own.toFixed(0)} MiB to an empty Node's ${emptyMiB.toFixed(0)}`, own < OWN_MIB_MAX);
+  check(`its live heap grows by ${live.toFixed(1)} MiB after the first third`, live <= GROWTH_MIB_MAX);
+  check(`it grows by ${late.toFixed(1)} MiB from the third quarter to the last`, late <= GROWTH_MIB_MAX);
 }
 
 /** @returns {Promise<Record<string, number>>} the live heap of each cosigner with its buffers, MiB */
