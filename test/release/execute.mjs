@@ -1,5 +1,6 @@
 // Runs programs as a user who has set nothing for them.
 
+import { ok } from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
@@ -19,7 +20,6 @@ export async function execute([program, ...args], { cwd, env, limitMs = RUN_MS_M
   const own = Object.fromEntries(Object.entries(process.env).filter(([name]) => !OURS.test(name)));
   // `npm run` puts the checkout's commands first.
   const path = own.PATH.split(':').filter((each) => !each.endsWith('/node_modules/.bin'));
-  const startMs = performance.now();
   const child = spawn(program, args, {
     cwd,
     env: { ...own, PATH: path.join(':'), ...env },
@@ -35,7 +35,7 @@ export async function execute([program, ...args], { cwd, env, limitMs = RUN_MS_M
     throw new HangError(`${[program, ...args].join(' ')} has not ended within ${limitMs} ms\n${left}`);
   }
   const [[status], stdout, stderr] = result;
-  return { status, stdout, stderr, seconds: (performance.now() - startMs) / 1000 };
+  return { status, stdout, stderr };
 }
 
 /**
@@ -54,34 +54,28 @@ function endTree(pid) {
   return [heading, ...[...tree].map(({ line }) => line.slice(0, 200))];
 }
 
-/**
- * The same, for a tool that is not under test. It gets a second try if it hangs.
- *
- * @param {string[]} command @param {Where} where
- */
-export function executeTool(command, where) {
-  return execute(command, where).catch((error) => {
+/** The same, for a program that must succeed. @returns its output, trimmed */
+export async function must(command, where) {
+  const { status, stdout, stderr } = await execute(command, where);
+  ok(status === 0, `${command.join(' ')} ended with ${status}: ${stdout}${stderr}`);
+  return stdout.trim();
+}
+
+/** The same, for a tool that is not under test. It gets a second try if it hangs. */
+export function mustTool(command, where) {
+  return must(command, where).catch((error) => {
     if (!(error instanceof HangError)) throw error;
     console.log(`!! ${error.message}, and is run again`);
-    return execute(command, where);
+    return must(command, where);
   });
 }
 
-/** The same, for a program that must succeed. @param {string[]} command @param {Where} [where] */
-export async function must(command, where) {
-  const ended = await execute(command, where);
-  if (ended.status !== 0)
-    throw new Error(`${command.join(' ')} ended with ${ended.status}: ${ended.stdout}${ended.stderr}`);
-  return ended;
-}
-
-/**
- * @param {{ status: number, stdout: string, stderr: string }} ended
- * @param {number} status
- * @param {RegExp} words
- * @returns what the program did instead, unless it has ended with this code and these words
- */
-export function unlessSaid(ended, status, words) {
-  const said = `${ended.stdout}${ended.stderr}`;
-  return ended.status === status && words.test(said) ? undefined : `no ${words}, but ${ended.status}: ${said}`;
+/** The program must end with this code and these words. @param {RegExp} words */
+export async function assertSays(command, code, words, where = undefined) {
+  const { status, stdout, stderr } = await execute(command, where);
+  const said = `${stdout}${stderr}`;
+  ok(
+    status === code && words.test(said),
+    `${command.join(' ')}: expected ${code} and ${words}, found ${status}: ${said}`,
+  );
 }

@@ -1,12 +1,13 @@
 // An installed command on machines that are not like this one. Each is played by what the program
 // can see of it.
 
+import { doesNotMatch, match } from 'node:assert/strict';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../support/cluster.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
-import { checkNone, skip } from '../support/suite.mjs';
-import { execute, must, unlessSaid } from './execute.mjs';
+import { pass, skip } from '../support/suite.mjs';
+import { assertSays, execute, must } from './execute.mjs';
 
 /** The loader of the lock knows a machine with musl by this file. */
 const ALPINE = 'mount -t tmpfs none /etc && : > /etc/alpine-release && exec "$@"';
@@ -25,30 +26,20 @@ int statfs64(const char *path, struct statfs64 *found) {
 int statfs(const char *path, struct statfs *found) { return statfs64(path, (struct statfs64 *)found); }
 `;
 
-/**
- * @param {{ command: string, installed: string, archive?: string, work: string }} paths - the
- *   command and the directory of the npm package, and an unpacked archive, which is spoiled here
- */
-export async function checkPlatforms({ command, installed, archive, work }) {
+/** @param paths `installed`: the directory of the npm package */
+export async function checkPlatforms({ command, installed, work }) {
   const cluster = stopAtEnd(await Cluster.create({ chainId: 'platform-1', command: [command] }));
-  const refusals = (first, platform) => refusalProblems([...first, command], cluster, platform);
-  const title = 'an unsupported platform gets a clear refusal';
   const builds = join(installed, 'node_modules', 'fs-native-extensions', 'prebuilds');
   renameSync(builds, `${builds}.away`);
-  checkNone(`${title}: one without a build of the lock`, await refusals([], `linux-${process.arch}`));
+  await checkRefusals([command], cluster, `linux-${process.arch}`);
   renameSync(`${builds}.away`, builds);
-
   if ((await execute([...ON_ALPINE, 'true'])).status !== 0) skip('musl', 'no right to mount');
-  else checkNone(`${title}: musl`, await refusals(ON_ALPINE, `linux-${process.arch}-musl`));
-
-  if (archive !== undefined)
-    checkNone(`${title}: one where the archive's Node does not run`, await foreignNode(archive));
+  else await checkRefusals([...ON_ALPINE, command], cluster, `linux-${process.arch}-musl`);
   await checkNfs(cluster, work);
-  await cluster.stop();
 }
 
 /** @param {string[]} command @param {Cluster} cluster @param {string} platform */
-async function refusalProblems(command, cluster, platform) {
+async function checkRefusals(command, cluster, platform) {
   const home = ['--home', cluster.home('alpha')];
   const create = ['cluster', 'create', '--chain-id', 'a', '--threshold', '2', '--plaintext-shares'];
   const cosigners = ['a', 'b', 'c'].flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${7070 + at}`]);
@@ -60,15 +51,17 @@ async function refusalProblems(command, cluster, platform) {
     [...create, ...cosigners, '--out', join(cluster.directory, 'new')],
   ];
   const words = new RegExp(`STORE_PLATFORM: .* this ${platform} machine .* runs on Linux with glibc`);
-  return await Promise.all(commands.map(async (args) => unlessSaid(await execute([...command, ...args]), 2, words)));
+  await Promise.all(commands.map((args) => assertSays([...command, ...args], 2, words)));
+  pass(`without a build of the lock, ${platform} gets a clear refusal`);
 }
 
-/** On musl the loader that Node names is missing. Here the interpreter of a script is. */
-async function foreignNode(archive) {
+/** On musl the loader that Node names is missing. Here the interpreter of a script is. It spoils the archive. */
+export async function checkForeignNode(archive) {
   const node = join(archive, 'node', 'node');
   rmSync(node);
   writeFileSync(node, '#!/nowhere/ld-linux.so\n', { mode: 0o755 });
-  return unlessSaid(await execute([join(archive, 'bin', 'quorumsign'), 'version']), 2, /needs Linux with glibc/);
+  await assertSays([join(archive, 'bin', 'quorumsign'), 'version'], 2, /needs Linux with glibc/);
+  pass("a platform where the archive's Node does not run gets a clear refusal");
 }
 
 /** @param {Cluster} cluster @param {string} work */
@@ -79,13 +72,11 @@ async function checkNfs(cluster, work) {
   await must(['cc', '-shared', '-fPIC', '-o', library, join(work, 'nfs.c'), '-ldl']);
   const command = ['env', `LD_PRELOAD=${library}`, cluster.program];
   const home = ['--home', cluster.home('alpha')];
-  const problems = [
-    unlessSaid(await execute([...command, 'config', 'check', ...home]), 0, /warning: .* is on NFS/),
-    unlessSaid(await execute([...command, 'doctor', ...home]), 2, /ERROR +file system .* is on NFS/),
-  ];
+  await assertSays([...command, 'config', 'check', ...home], 0, /warning: .* is on NFS/);
+  await assertSays([...command, 'doctor', ...home], 2, /ERROR +file system .* is on NFS/);
   cluster.programs.set('alpha', command);
   await cluster.startAll();
-  if (!cluster.log('alpha').includes('is on NFS')) problems.push('start logs no warning');
-  if (cluster.log('beta').includes('is on NFS')) problems.push('start warns of a local disk');
-  checkNone('a home on NFS starts, and start, config check and doctor name it', problems);
+  match(cluster.log('alpha'), /is on NFS/);
+  doesNotMatch(cluster.log('beta'), /is on NFS/);
+  pass('a home on NFS starts, and start, config check and doctor name it');
 }
