@@ -4,7 +4,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { fromConda, fromDebian, installOnce, run } from '../support/programs.mjs';
 
 const KUBERNETES = '1.34.3';
@@ -17,7 +16,7 @@ const CONDA = [
   'coredns=1.8.4',
   'cni-plugins=1.3.0',
 ];
-const pause = fileURLToPath(new URL('pause', import.meta.url));
+const pause = join(import.meta.dirname, 'pause');
 
 /** @returns the folder with `bin` and `lib/cni`, or the reason why there is none */
 export function installPrograms() {
