@@ -7,9 +7,9 @@ import { equal, ok } from 'node:assert/strict';
 import { globSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateHomeKey } from '../../packages/home/dist/keystore/home-key.js';
+import { killAll, secretFile } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { suite } from '../support/suite.mjs';
-import { killAll, secretFile } from './steps.mjs';
 
 const BY_HAND = ['gamma', 'delta'];
 const ALL = ['alpha', 'beta', ...BY_HAND];

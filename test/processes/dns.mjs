@@ -7,11 +7,11 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../support/cluster.mjs';
+import { expectPrevote, stopGracefully } from '../support/cosigner-steps.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { startNameServer } from '../support/name-server.mjs';
 import { checkProgram, onEnd, pass, skip, suite, temporaryDirectory } from '../support/suite.mjs';
 import { testNode } from '../support/validator.mjs';
-import { expectPrevote, stopGracefully } from './steps.mjs';
 
 const [FIRST, SECOND] = ['127.0.0.53', '127.0.0.54'];
 const ETC = {

@@ -12,11 +12,11 @@ import { createHomeKey, lockShare } from '../../packages/home/dist/keystore/home
 import { createFleet } from '../bench/fleet-cluster.mjs';
 import { cpuMs, residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';
+import { killAll, PASSPHRASE, passphraseFlags } from '../support/cosigner-steps.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
 import { onEnd, pass, suite, whole } from '../support/suite.mjs';
 import { blockOf, testNode } from '../support/validator.mjs';
-import { killAll, PASSPHRASE, passphraseFlags } from './steps.mjs';
 
 /** So many chains ask at once. This is no test of load. */
 const AT_ONCE = 8;

@@ -5,12 +5,12 @@
 import { equal, match } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { restart } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { CHAIN, clusterOfShards, files, importShards, LAST_HEIGHT, writeHorcruxHomes } from '../support/horcrux.mjs';
 import { refreshShares } from '../support/members.mjs';
 import { suite, temporaryDirectory } from '../support/suite.mjs';
 import { blockOf } from '../support/validator.mjs';
-import { restart } from './steps.mjs';
 
 /** Heights that are voted for in each part. */
 const HEIGHTS = 20;

@@ -7,10 +7,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { heldShareFolder } from '@quorumsign/home/keystore';
 import { Cluster } from '../support/cluster.mjs';
+import { expectPrevote, restart } from '../support/cosigner-steps.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { pass, suite } from '../support/suite.mjs';
 import { testNode } from '../support/validator.mjs';
-import { expectPrevote, restart } from './steps.mjs';
 
 const CHAIN = 'new-1';
 /** Each try takes some seconds at most. */

@@ -6,10 +6,10 @@
 import { ok, throws } from 'node:assert/strict';
 import { parseTraceEvent, TraceChecker } from '@quorumsign/testkit/trace-check';
 import { sleep } from '../support/cluster.mjs';
+import { killAll, restart } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { prng } from '../support/prng.mjs';
 import { pass, suite } from '../support/suite.mjs';
-import { killAll, restart } from './steps.mjs';
 
 const defaults = { seed: Date.now() % 1_000_000, seconds: 60 };
 const { seed, seconds } = suite({ parts: ['cosigners are killed under load'], flags: defaults }).flags;

@@ -7,11 +7,11 @@ import { deepEqual, match } from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../support/cluster.mjs';
+import { expectPrevote, restart, startInVain } from '../support/cosigner-steps.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
 import { check, suite } from '../support/suite.mjs';
 import { testNode } from '../support/validator.mjs';
-import { expectPrevote, restart, startInVain } from './steps.mjs';
 
 suite({ parts: ['one key through the life of a validator'] });
 const [old, next] = [testNode('hub-3'), testNode('hub-4')];

@@ -7,11 +7,11 @@ import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { Cluster, program } from '../support/cluster.mjs';
+import { passphraseFlags, restart, secretFile } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { files } from '../support/horcrux.mjs';
 import { refreshShares } from '../support/members.mjs';
 import { suite } from '../support/suite.mjs';
-import { passphraseFlags, restart, secretFile } from './steps.mjs';
 
 const CHAINS = 33;
 const BLOCK_MS = 250;

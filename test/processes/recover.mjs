@@ -7,11 +7,11 @@
 import { equal, match } from 'node:assert/strict';
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { killAll, startInVain } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { changeMembers } from '../support/members.mjs';
 import { suite } from '../support/suite.mjs';
 import { blockOf } from '../support/validator.mjs';
-import { killAll, startInVain } from './steps.mjs';
 
 const LOST = 'alpha';
 

@@ -4,11 +4,11 @@
 // and in the end no home has a share of an epoch that is over.
 
 import { match } from 'node:assert/strict';
+import { expectPrevote, restart } from '../support/cosigner-steps.mjs';
 import { signingCluster, stopAtEnd } from '../support/fixture.mjs';
 import { changeMembers, refreshShares, sharesOf } from '../support/members.mjs';
 import { suite } from '../support/suite.mjs';
 import { testNode, untilNextVote } from '../support/validator.mjs';
-import { expectPrevote, restart } from './steps.mjs';
 
 const PACE_MS = 150;
 

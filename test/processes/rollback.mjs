@@ -4,10 +4,10 @@
 import { match, ok } from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { restart, startInVain } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { changeMembers } from '../support/members.mjs';
 import { suite, test } from '../support/suite.mjs';
-import { restart, startInVain } from './steps.mjs';
 
 suite();
 

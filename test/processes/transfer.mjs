@@ -3,9 +3,9 @@
 
 import { deepEqual } from 'node:assert/strict';
 import { sleep } from '../support/cluster.mjs';
+import { restart, stopGracefully } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { suite } from '../support/suite.mjs';
-import { restart, stopGracefully } from './steps.mjs';
 
 suite({ parts: ['leader transfers and graceful stops cost no vote'] });
 const { cluster, keepVoting, contest } = await signingCluster({ chainId: 'transfer-1' });

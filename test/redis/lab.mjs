@@ -3,8 +3,8 @@
 import { deepEqual } from 'node:assert/strict';
 import { once } from 'node:events';
 import { Lab as Certificates } from '../certs/lab.mjs';
-import { secretFile } from '../processes/steps.mjs';
 import { freePorts } from '../support/cluster.mjs';
+import { secretFile } from '../support/cosigner-steps.mjs';
 import { onEnd, pass, test } from '../support/suite.mjs';
 import { until } from '../support/until.mjs';
 import { Feed } from './feed.mjs';

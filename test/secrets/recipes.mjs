@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { startInVain } from '../processes/steps.mjs';
 import { root } from '../support/cluster.mjs';
+import { startInVain } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { blocksOf } from '../support/pages.mjs';
 import { pass, skip, suite, temporaryDirectory, test } from '../support/suite.mjs';

@@ -3,7 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { killAll, secretFile } from '../processes/steps.mjs';
+import { killAll, secretFile } from '../support/cosigner-steps.mjs';
 import { MockChain, MockEndpoint } from '../support/mock-rpc.mjs';
 import { onEnd } from '../support/suite.mjs';
 import { CHAIN, FLOOR, releasedCluster } from './released-cluster.mjs';

@@ -1,7 +1,7 @@
 // What an operator does to upgrade or downgrade (docs/cluster-file.md#upgrades), while the validator votes.
 
-import { stopGracefully } from '../processes/steps.mjs';
 import { HEIGHT_JUMP } from '../support/cluster.mjs';
+import { stopGracefully } from '../support/cosigner-steps.mjs';
 import { onEnd } from '../support/suite.mjs';
 
 /** @typedef {import('../support/cluster.mjs').Cluster} Cluster */

@@ -2,8 +2,8 @@
 // stored must be enough to believe the new height, which is more than `limits.heightJump` ahead.
 // It must also be enough for a change of the members.
 
-import { stopGracefully } from '../processes/steps.mjs';
 import { program, sleep } from '../support/cluster.mjs';
+import { stopGracefully } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { changeMembers } from '../support/members.mjs';
 import { AS_CREATED, NAMES } from './operator.mjs';

@@ -2,8 +2,8 @@
 // what its status says, and no vote is missed.
 
 import { match } from 'node:assert/strict';
-import { stopGracefully } from '../processes/steps.mjs';
 import { program } from '../support/cluster.mjs';
+import { stopGracefully } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { AS_CREATED, NAMES, roll, voteOn } from './operator.mjs';
 

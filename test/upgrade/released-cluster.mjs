@@ -2,8 +2,8 @@
 
 import { equal } from 'node:assert/strict';
 import { join } from 'node:path';
-import { killAll, PASSPHRASE, passphraseFlags } from '../processes/steps.mjs';
 import { Cluster, HEIGHT_JUMP } from '../support/cluster.mjs';
+import { killAll, PASSPHRASE, passphraseFlags } from '../support/cosigner-steps.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { blockOf, testNode } from '../support/validator.mjs';
 import { packHome } from './pack-home.mjs';

@@ -2,11 +2,11 @@
 // cluster goes back.
 
 import { join } from 'node:path';
-import { passphraseFlags } from '../processes/steps.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { Periods } from '../support/chain/periods.mjs';
 import { listenForSigner, onChain } from '../support/chain/served-row.mjs';
 import { Cluster, program } from '../support/cluster.mjs';
+import { passphraseFlags } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { checkNone, skip } from '../support/suite.mjs';
 import { AS_CREATED, BLOCKS_BETWEEN, roll, voteOn } from './operator.mjs';

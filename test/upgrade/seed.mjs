@@ -7,8 +7,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync }
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { renderCometbftKey, seedFileName } from '@quorumsign/home/keystore';
-import { passphraseFlags, secretFile, stopGracefully } from '../processes/steps.mjs';
 import { program } from '../support/cluster.mjs';
+import { passphraseFlags, secretFile, stopGracefully } from '../support/cosigner-steps.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
 import { temporaryDirectory } from '../support/suite.mjs';

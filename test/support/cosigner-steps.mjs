@@ -3,8 +3,8 @@
 import { equal } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../support/suite.mjs';
-import { blockOf } from '../support/validator.mjs';
+import { temporaryDirectory } from './suite.mjs';
+import { blockOf } from './validator.mjs';
 
 export const PASSPHRASE = 'correct horse battery';
 
