@@ -12,10 +12,7 @@ const NODE_NAME = 'DNS:sentry-0';
  */
 export function byOpenssl() {
   const lab = new Lab();
-  for (const name of ['ca', 'other-ca']) {
-    const key = ['-nodes', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-keyout', `${name}-key.pem`];
-    lab.openssl('req', '-x509', ...key, '-subj', `/CN=${name}`, '-days', '30', '-out', `${name}.pem`);
-  }
+  for (const name of ['ca', 'other-ca']) lab.selfSigned(name, 'P-256');
   return files(lab, {
     signer: issue(lab, 'signer', 'ca', SIGNER_NAME, 'serverAuth'),
     node: issue(lab, 'node', 'ca', NODE_NAME, 'clientAuth'),
@@ -24,14 +21,12 @@ export function byOpenssl() {
 }
 
 function issue(lab, name, authority, subjectAltName, usage) {
-  const key = ['-nodes', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-keyout', `${name}-key.pem`];
-  lab.openssl('req', ...key, '-subj', `/CN=${name}`, '-out', `${name}.csr`);
-  lab.write(
-    `${name}.ext`,
-    `subjectAltName=${subjectAltName}\nextendedKeyUsage=${usage}\nbasicConstraints=critical,CA:FALSE\n`,
-  );
-  const by = ['-CA', `${authority}.pem`, '-CAkey', `${authority}-key.pem`, '-CAcreateserial', '-days', '20'];
-  lab.openssl('x509', '-req', '-in', `${name}.csr`, '-out', `${name}.pem`, '-extfile', `${name}.ext`, ...by);
+  const extensions = [
+    `subjectAltName=${subjectAltName}`,
+    `extendedKeyUsage=${usage}`,
+    'basicConstraints=critical,CA:FALSE',
+  ];
+  lab.issue(name, authority, extensions, { kind: 'P-256' });
   return pair(lab, name);
 }
 

@@ -41,6 +41,6 @@ async function attempt(name, run, { node, needs, lacking, secondsMax, ...options
   const seconds = limit || secondsMax;
   using _late = setTimeout(() => fail(`expected the row to end within ${seconds} s`), seconds * 1000);
   const outcome = await run({ ...options, keep });
-  if (outcome !== undefined) checkNone('the row is good', outcome.problems);
+  if (outcome !== undefined) checkNone('the row is good', [...outcome.problems]);
   return outcome;
 }

@@ -49,10 +49,13 @@ const FAULTS = [
 export async function runScenarios(program) {
   const prometheus = stopAtEnd(new Prometheus());
   await prometheus.start(program);
-  const all = await Promise.all([
+  const starts = [
     startCluster({ chainId: 'shared-1', names: THREE }),
     ...FAULTS.map((fault, at) => startCluster({ chainId: `fault-${at}`, names: TWO, ...fault })),
-  ]);
+  ];
+  // The clean-up after one failed start must find the other clusters.
+  await Promise.allSettled(starts);
+  const all = await Promise.all(starts);
   const [healthy, ...faulty] = all;
   for (const voting of all) {
     // While so many clusters start, a request may reach its deadline. So none votes until all are ready.

@@ -238,6 +238,11 @@ export const SUITES = [
     shows: 'validators move from a key file, tmkms and Horcrux',
     long: [3600, 'node test/interop/moves.mjs'],
   },
+  {
+    name: 'liars',
+    shows: 'a real cosigner lies in a change of the members, and is named',
+    long: [900, 'node test/interop/changes.mjs --only liars'],
+  },
   { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
   {
     name: 'soak',

@@ -1,7 +1,7 @@
 /**
  * The homes that released commits have written (`test/upgrade/make-homes.mjs`), unpacked. Shares,
  * stores and histories are as they were. Ports and certificates are new, because the old ports may
- * be taken and the old certificates expire.
+ * be taken and the old certificates expire. The `madeBy` command of a home needs the tree that committed that home.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

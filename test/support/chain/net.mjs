@@ -145,7 +145,8 @@ export class Net {
     const log = openSync(join(this.directory, `${name}.log`), 'a');
     const child = spawn(program, args, { cwd: this.directory, stdio: ['ignore', log, log] });
     closeSync(log);
-    this.processes.set(name, child);
+    // A program that could not be started throws, and has no end to wait for.
+    if (child.pid !== undefined) this.processes.set(name, child);
     child.once('exit', (code, signal) => {
       this.processes.delete(name);
       if (!this.#ending.has(child)) this.ended.push(`${name} ended with ${code ?? signal}`);
