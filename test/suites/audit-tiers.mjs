@@ -2,7 +2,7 @@
 // changed since those last passed. A digest in the tree says so, because a clean clone has no base to compare with.
 
 import { hash } from 'node:crypto';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const RECORD = 'test/suites/checked-tiers.sha256';
@@ -32,5 +32,5 @@ const files = globSync([...patterns, 'test/model/*.{tla,mjs}', 'test/mutants/*.m
 /** Taken once, so that an edit during a run is not recorded as checked. */
 const digest = hash('sha256', JSON.stringify(files.map((file) => [file, read(file)])));
 
-export const areTiersChecked = () => read(RECORD).trim() === digest;
+export const areTiersChecked = () => existsSync(join(root, RECORD)) && read(RECORD).trim() === digest;
 export const recordTiers = () => writeFileSync(join(root, RECORD), `${digest}\n`);

@@ -1,6 +1,7 @@
 // Chooses the steps of `.ci/run` by its flags. It runs before anything is installed.
 
 import { randomInt } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { areTiersChecked, RECORD, recordTiers } from './audit-tiers.mjs';
 import { runSteps, stepsOf } from './run-steps.mjs';
@@ -35,7 +36,12 @@ function readFlags() {
   const names = { type: 'string', multiple: true, default: [] };
   try {
     const options = { all: { type: 'boolean' }, release: { type: 'boolean' }, only: names, 'may-skip': names };
-    const { values } = parseArgs({ options });
+    const { values } = parseArgs({ options: { ...options, help: { type: 'boolean', short: 'h' } } });
+    if (values.help) {
+      const [head] = /(?<=\n)(#.*\n)+/.exec(readFileSync('.ci/run', 'utf8'));
+      process.stdout.write(head.replace(/^# ?/gm, ''));
+      process.exit(0);
+    }
     const unknown = [...values.only, ...values['may-skip']].find((name) => !SUITES.some((each) => each.name === name));
     if (unknown !== undefined) throw new Error(`There is no suite ${unknown}. test/SUITES.md has their names.`);
     return values;

@@ -1,11 +1,14 @@
 // Runs suites one after the other, and counts them. One that prints `!! SKIPPED` fails, unless the caller has named it.
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { addAbortListener, once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { OVERLOADED } from '../support/excuse.mjs';
 
 const TAIL_LINES = 60;
+/** The exit code of `timeout` for a command that it has ended. */
+const TIMED_OUT = 124;
 /** A harness has this long to take down what it has set up, such as mounts and namespaces. */
 const CLEAN_UP_SECONDS = 120;
 
@@ -13,6 +16,7 @@ const CLEAN_UP_SECONDS = 120;
 export function stepsOf(suites, { all = false, release = false, only = [], tiersHaveChanged = false }) {
   const formOf = ({ name, when, both, short = both, long = both }) => {
     const isLong = release || (when === 'tiers' && tiersHaveChanged);
+    if (when === 'first') return both;
     if (only.length > 0 && !only.includes(name)) return undefined;
     if (only.length > 0) return isLong ? (long ?? short) : (short ?? long);
     if (isLong) return long;
@@ -54,7 +58,7 @@ export async function runSteps(steps, { maySkip, excusesLoad, write, signal }) {
     ...results.map(summaryOf),
     '',
     ...(open.length > 0
-      ? [`To run what has not passed, add: ${open.map(({ name }) => `--only ${name}`).join(' ')}`]
+      ? [`To run what has not passed, give .ci/run: ${open.map(({ name }) => `--only ${name}`).join(' ')}`]
       : []),
     `${results.reduce((sum, { seconds }) => sum + seconds, 0)} s in all`,
     `${passed.length} passed, ${open.length} failed${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`,
@@ -75,7 +79,13 @@ async function runStep({ name, seconds, command }, { isAllowed, write, signal })
     output += text;
     write(text);
   });
-  const [status] = await once(child, 'close');
+  const read = once(child.stdout, 'close');
+  const [status] = await once(child, 'exit');
+  // The shell ends before a harness has cleaned up. But nothing may stay, and disturb the next suite.
+  await Promise.race([read, sleep(CLEAN_UP_SECONDS * 1000, undefined, { ref: false })]);
+  spawnSync('bash', ['-c', `kill -KILL -- -${child.pid}`]);
+  child.stdout.destroy();
+  if (status === TIMED_OUT) output += `It has exceeded its limit of ${seconds} s.\n`;
   // With CI set, vitest begins what a test prints with colour codes, which would hide a skip.
   const lines = stripVTControlCharacters(output).split('\n');
   const skips = lines.filter((line) => line.startsWith('!! SKIPPED'));

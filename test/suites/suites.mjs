@@ -3,6 +3,7 @@
 // A form is `[seconds, command]`. The time only ends a check that hangs. `--all` runs the `short` forms, `--release`
 // the `long` ones, and `both` is in either. A submission runs the short form of a suite with `when: 'always'`.
 // After a change to the audit's tiers, it also runs the long form of those with `when: 'tiers'`.
+// Every run begins with `when: 'first'`, also with `--only`.
 
 /** The tests that lean most on Node itself: TLS, HTTP/2 and the launcher. */
 const NEAR_NODE = [
@@ -13,16 +14,16 @@ const NEAR_NODE = [
   'privval/test/grpc-chains',
   'cli/test/launcher',
 ];
-const group = (name, flags = '') => `npm run build && TEST_GROUP=${name} npx vitest run${flags}`;
+const group = (name, flags = '') => `TEST_GROUP=${name} npx vitest run${flags}`;
 const OLDEST = 'node test/suites/with-node.mjs oldest';
 const fuzz = (budget, ...targets) => `node test/fuzz/fuzz.mjs ${budget} --only ${targets.join(' --only ')}`;
 
 export const SUITES = [
   {
-    name: 'install',
-    when: 'always',
-    shows: 'the dependencies install from the lock file',
-    both: [600, 'npm ci --no-audit --no-fund'],
+    name: 'build',
+    when: 'first',
+    shows: 'the dependencies install from the lock file, and the other suites get the code as it is now',
+    both: [600, 'node test/support/install.mjs && npm run build'],
   },
   {
     name: 'test',

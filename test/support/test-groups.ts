@@ -55,7 +55,7 @@ export interface Files {
 }
 
 /**
- * The script of a group builds first, so its files can run on the build, which is quicker.
+ * `npm test` and `.ci/run` build first, so the files of a group can run on the build, which is quicker.
  *
  * @param group - without one, vitest finds every file, and runs it on the sources
  */

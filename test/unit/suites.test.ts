@@ -12,7 +12,7 @@ const { runSteps, stepsOf } = await import(path('test/suites/run-steps.mjs'));
 const { OVERLOADED } = await import(path('test/support/excuse.mjs'));
 
 const cell = (form: Form) => (form === undefined ? '' : `\`${form[1]}\``);
-const WHEN = { always: 'the short form', tiers: 'the long form, if the tiers have changed' };
+const WHEN = { first: 'every run', always: 'the short form', tiers: 'the long form, if the tiers have changed' };
 const rows = SUITES.map(
   ({ name, when, shows, both, short, long }) =>
     `| ${name} | ${shows} | ${WHEN[when] ?? ''} | ${cell(both ?? short)} | ${both ? 'the same' : cell(long)} |\n`,
@@ -36,12 +36,13 @@ it.each([
 ])('%j chooses %s', (flags, chosen) => {
   const [short, long, both] = ['short', 'long', 'both'].map((command) => [1, command]);
   const suites = [
+    { name: 'first', when: 'first', both },
     ...['always', 'tiers'].map((when) => ({ name: when, when, short, long })),
     { name: 'other', both },
     { name: 'slow', long },
   ];
   const steps = stepsOf(suites, flags).map(({ name, command }) => `${name} ${command}`);
-  expect(steps.join(', ')).toBe(chosen);
+  expect(steps.join(', ')).toBe(`first both, ${chosen}`);
 });
 
 const git = (...args: string[]) => spawnSync('git', args, { cwd: path(''), encoding: 'utf8' }).stdout;
@@ -90,6 +91,22 @@ it.runIf(hasTimeout).each([
   expect(output.trimEnd().split('\n').at(-1)).toBe(last);
 });
 
+it.runIf(hasTimeout)('a step that hangs is told so, and leaves no process', async () => {
+  let output = '';
+  const write = (text: string) => {
+    output += text;
+  };
+  const step = {
+    name: 'hangs',
+    seconds: 1,
+    command: 'trap "" TERM; sleep 600 >/dev/null 2>&1 & trap - TERM; echo "left $!"; wait',
+  };
+  await runSteps([step], { maySkip: [], excusesLoad: true, write, signal: new AbortController().signal });
+  expect(output).toContain('exceeded its limit of 1 s');
+  const stateOf = (pid: string) => spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout;
+  await expect.poll(() => stateOf(/left (\d+)/.exec(output)[1]), { timeout: 60_000 }).toMatch(/^(Z|$)/);
+});
+
 it.runIf(hasTimeout)('an interruption lets the running step clean up, and says how to go on', async () => {
   const interruption = new AbortController();
   let output = '';
@@ -105,5 +122,5 @@ it.runIf(hasTimeout)('an interruption lets the running step clean up, and says h
   const steps = Object.entries(commands).map(([name, command]) => ({ name, seconds: 600, command }));
   const { isGreen } = await runSteps(steps, { maySkip: [], excusesLoad: true, write, signal: interruption.signal });
   expect(isGreen).toBe(false);
-  expect(output).toMatch(/cleaned[\s\S]*add: --only second --only third\n.*\n1 passed, 2 failed\n$/);
+  expect(output).toMatch(/cleaned[\s\S]*.ci\/run: --only second --only third\n.*\n1 passed, 2 failed\n$/);
 });
