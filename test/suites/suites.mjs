@@ -12,6 +12,7 @@ const NEAR_NODE = [
   'net/test/grpc-guard/',
   'privval/test/grpc-calls',
   'privval/test/grpc-chains',
+  'privval/test/grpc-connections',
   'cli/test/launcher',
 ];
 const group = (name, flags = '') => `TEST_GROUP=${name} npx vitest run${flags}`;

@@ -58,8 +58,16 @@ const CALLS: readonly (readonly [name: string, path: string, type: string])[] = 
   ['of a method that is there', PUB_KEY, 'application/grpc'],
 ];
 
+/** Without an authority, HTTP/2 itself refuses the call, and it never reaches gRPC. */
 function callHeaders(path: string, type: string): Buffer {
-  return headers([':method', 'POST'], [':scheme', 'http'], [':path', path], ['content-type', type], ['te', 'trailers']);
+  return headers(
+    [':method', 'POST'],
+    [':scheme', 'http'],
+    [':authority', 'signer'],
+    [':path', path],
+    ['content-type', type],
+    ['te', 'trailers'],
+  );
 }
 
 function callsTakenBack(count: number, path: string, type: string): Buffer {
