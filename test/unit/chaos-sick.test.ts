@@ -31,14 +31,23 @@ it('Horcrux has no row that needs a patch', () => {
   expect([list('quorumsign').status, list('horcrux').status]).toEqual([0, 2]);
 });
 
+const MUTE = { name: 'no-answers-follower', verdict: 'passed', looks: [{ sick: [] }] };
+const cost = (misses: number) => ({ atOnset: [], later: Array(misses).fill(13), onHealing: [] });
+const LOSSY = { name: 'lossy-link-serving-follower', verdict: 'failed', doubled: [], cost: cost(8) };
 it.each([
-  ['shows its fault is exempt', 'passed', [], 'exempt a known failure'],
-  ['is mended fails', 'passed', ['gamma: link'], 'FAILED it is no longer true'],
-  ['fails otherwise fails', 'failed', [], 'FAILED no-answers-follower'],
-])('a known failure that %s', (_title, verdict, sick, line) => {
+  ['shows its fault is exempt', MUTE, 'exempt a known failure'],
+  ['is mended fails', { ...MUTE, looks: [{ sick: ['gamma: link'] }] }, 'FAILED it is no longer true'],
+  ['fails otherwise fails', { ...MUTE, verdict: 'failed' }, 'FAILED no-answers-follower'],
+  ['comes by chance is exempt', LOSSY, 'exempt a known failure'],
+  ['stays away by chance passes', { ...LOSSY, verdict: 'passed' }, 'ok'],
+  ['costs more than is known fails', { ...LOSSY, cost: cost(9) }, 'FAILED lossy'],
+  ['signs twice fails', { ...LOSSY, doubled: ['height 3'] }, 'FAILED lossy'],
+  ['breaks off fails', { name: LOSSY.name, verdict: 'failed', problem: 'no leader' }, 'FAILED lossy'],
+  ['shows in another row fails', { ...LOSSY, name: 'lossy-link-leader' }, 'FAILED lossy'],
+])('a known failure that %s', (_title, result, line) => {
   const module = new URL('../chaos/sick/known-failures.mjs', import.meta.url);
   const code = `import { countWithKnownFailures } from ${JSON.stringify(module)};
-    countWithKnownFailures(${JSON.stringify({ name: 'no-answers-follower', verdict, looks: [{ sick }] })});`;
+    countWithKnownFailures(${JSON.stringify(result)});`;
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' });
   expect(stdout.slice(0, line.length)).toBe(line);
 });
