@@ -24,7 +24,7 @@ process.stdout.on('error', () => interruption.abort());
 const write = (text) => process.stdout.write(text);
 const { results, isGreen } = await runSteps(steps, {
   maySkip,
-  excusesLoad: !release,
+  release,
   write,
   signal: interruption.signal,
 });

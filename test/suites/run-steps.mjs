@@ -31,16 +31,23 @@ export function stepsOf(suites, { all = false, release = false, only = [], tiers
 /**
  * @param {object} options
  * @param {string[]} options.maySkip - suites that may leave out what this machine cannot run
- * @param {boolean} options.excusesLoad - any suite may leave votes unjudged that were late on an overloaded machine
+ * @param {boolean} options.release - otherwise any suite may leave votes unjudged that were late on an overloaded machine
  * @param {(text: string) => void} options.write
  * @param {AbortSignal} options.signal - ends the running suite. It fails, and so does each one after it
  */
-export async function runSteps(steps, { maySkip, excusesLoad, write, signal }) {
+export async function runSteps(steps, { maySkip, release, write, signal }) {
+  const again = (open) =>
+    [
+      '.ci/run',
+      ...(release ? ['--release'] : []),
+      ...maySkip.map((name) => `--may-skip ${name}`),
+      ...open.map(({ name }) => `--only ${name}`),
+    ].join(' ');
   const results = [];
   for (const step of steps) {
     if (signal.aborted) break;
     write(`\n== ${step.name}\n`);
-    const isAllowed = (skip) => maySkip.includes(step.name) || (excusesLoad && skip.endsWith(OVERLOADED));
+    const isAllowed = (skip) => maySkip.includes(step.name) || (!release && skip.endsWith(OVERLOADED));
     results.push(await runStep(step, { isAllowed, write, signal }));
     write(`-- ${summaryOf(results.at(-1))}\n`);
   }
@@ -57,9 +64,7 @@ export async function runSteps(steps, { maySkip, excusesLoad, write, signal }) {
     '',
     ...results.map(summaryOf),
     '',
-    ...(open.length > 0
-      ? [`To run what has not passed, give .ci/run: ${open.map(({ name }) => `--only ${name}`).join(' ')}`]
-      : []),
+    ...(open.length > 0 ? [`To run what has not passed: ${again(open)}`] : []),
     `${results.reduce((sum, { seconds }) => sum + seconds, 0)} s in all`,
     `${passed.length} passed, ${open.length} failed${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`,
   ];

@@ -80,14 +80,14 @@ it.runIf(hasTimeout).each([
   ['skips in colour', 'echo "\x1b[22m\x1b[39m!! SKIPPED"', {}, '0 passed, 1 failed'],
   ['may skip', 'echo "!! SKIPPED"', { maySkip: ['may skip'] }, '0 passed, 0 failed, 1 skipped'],
   ['is overloaded', `echo "!! SKIPPED votes: ${OVERLOADED}"`, {}, '0 passed, 0 failed, 1 skipped'],
-  ['is so in a release', `echo "!! SKIPPED votes: ${OVERLOADED}"`, { excusesLoad: false }, '0 passed, 1 failed'],
+  ['is so in a release', `echo "!! SKIPPED votes: ${OVERLOADED}"`, { release: true }, '0 passed, 1 failed'],
 ])('a step that %s is counted so', async (name, command, options, last) => {
   let output = '';
   const write = (text: string) => {
     output += text;
   };
   const step = { name, seconds: name === 'hangs' ? 0.1 : 60, command };
-  await runSteps([step], { maySkip: [], excusesLoad: true, ...options, write, signal: new AbortController().signal });
+  await runSteps([step], { maySkip: [], release: false, ...options, write, signal: new AbortController().signal });
   expect(output.trimEnd().split('\n').at(-1)).toBe(last);
 });
 
@@ -101,7 +101,7 @@ it.runIf(hasTimeout)('a step that hangs is told so, and leaves no process', asyn
     seconds: 1,
     command: 'trap "" TERM; sleep 600 >/dev/null 2>&1 & trap - TERM; echo "left $!"; wait',
   };
-  await runSteps([step], { maySkip: [], excusesLoad: true, write, signal: new AbortController().signal });
+  await runSteps([step], { maySkip: [], release: false, write, signal: new AbortController().signal });
   expect(output).toContain('exceeded its limit of 1 s');
   const stateOf = (pid: string) => spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout;
   await expect.poll(() => stateOf(/left (\d+)/.exec(output)[1]), { timeout: 60_000 }).toMatch(/^(Z|$)/);
@@ -120,7 +120,7 @@ it.runIf(hasTimeout)('an interruption lets the running step clean up, and says h
     third: 'true',
   };
   const steps = Object.entries(commands).map(([name, command]) => ({ name, seconds: 600, command }));
-  const { isGreen } = await runSteps(steps, { maySkip: [], excusesLoad: true, write, signal: interruption.signal });
+  const { isGreen } = await runSteps(steps, { maySkip: [], release: true, write, signal: interruption.signal });
   expect(isGreen).toBe(false);
-  expect(output).toMatch(/cleaned[\s\S]*.ci\/run: --only second --only third\n.*\n1 passed, 2 failed\n$/);
+  expect(output).toMatch(/cleaned[\s\S]*.ci\/run --release --only second --only third\n.*\n1 passed, 2 failed\n$/);
 });
