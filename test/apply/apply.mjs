@@ -1,6 +1,6 @@
 // Runs a cluster from one file, through a real sshd and systemd on test hosts, beside a real chain.
 //
-// `node test/apply/apply.mjs` plays the stories `whole life` and `everyday`. The third is `operations`.
+// `node test/apply/apply.mjs` plays the stories `whole life`, `everyday` and `team`. The fourth is `operations`.
 // `--only TEXT`: the story of this name, or the rows with this text after the move, and with an archive
 // of the checkout in place of a real release. `--keep`: leaves the hosts' files and logs.
 // `--old-systemd DIR`: one of the rented machines runs this unpacked systemd package of Debian 11.

@@ -12,7 +12,10 @@ import { configure } from '../support/chain/settings.mjs';
 import { root } from '../support/cluster.mjs';
 import { blocksOf } from '../support/pages.mjs';
 import { packTree } from './archives.mjs';
+import { fromHorcrux } from './from-horcrux.mjs';
 import { fromHosts, OWN_ADDRESS, until } from './hosts.mjs';
+import { leaver } from './leaver.mjs';
+import { onCall } from './on-call.mjs';
 import { operations } from './operations.mjs';
 import { Operator } from './operator.mjs';
 import { previousRelease } from './previous-release.mjs';
@@ -231,6 +234,11 @@ const ROWS = [
 const STORIES = {
   'whole life': WHOLE_LIFE,
   everyday: ROWS,
+  team: [
+    { what: 'an on-call key pauses, and nothing else', play: onCall, mayMiss: true },
+    { what: 'lock a leaver out', play: leaver, goal: [1, 1] },
+    { what: 'five chains come from Horcrux', play: fromHorcrux, hasNoChain: true },
+  ],
   operations: [
     { what: 'each operation, in homes and through ssh', play: operations, hasNoChain: true },
     { what: 'refuse a cluster of 0.3.0', play: previousRelease, hasNoChain: true },
@@ -244,7 +252,7 @@ export const TITLES = [
 ];
 
 /** @returns by story, the rows after the move that have one of these texts, or whose story has that name */
-export function chooseRows(texts = ['whole life', 'everyday']) {
+export function chooseRows(texts = ['whole life', 'everyday', 'team']) {
   const chosen = Object.entries(STORIES)
     .map(([story, rows]) => [
       story,

@@ -12,7 +12,16 @@ const files = (where: string, ...names: string[]): string[] =>
 const SLOW: Record<string, string[]> = {
   'cluster-file': [
     ...files('cli/cluster-file', 'apply', 'approvals', 'commands', 'converges', 'halfway', 'interrupt', 'kills'),
-    ...files('cli/cluster-file', 'offline', 'recover-testimony'),
+    ...files(
+      'cli/cluster-file',
+      'offline',
+      'recover-testimony',
+      'team',
+      'replace-secrets',
+      'from-horcrux',
+      'many-holds',
+    ),
+    ...files('cli/cluster-file', 'recover-pods'),
     ...files(
       'cli/cluster-file',
       'mishaps',

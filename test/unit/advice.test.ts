@@ -33,7 +33,7 @@ const NO_ADVICE = [
   /^\s*(:root\{|setInterval\(|<svg )/,
 ];
 /** These packages are other programs, with flags of their own. */
-const OTHER_PROGRAMS = /^packages\/testkit\//;
+const OTHER_PROGRAMS = /^packages\/testkit\/|plan\/on-call\.ts$/;
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');

@@ -35,6 +35,7 @@ export const FORMATS = {
   backup: { title: 'backup', version: 2 },
   lastBackup: { title: 'record of the last backup', version: 1 },
   switchHeights: { title: 'record of key switches', version: 1 },
+  edits: { title: 'record of edits', version: 1 },
   event: { title: 'history event', version: 1 },
   frame: { title: 'cosigner frame', version: 1 },
   question: { title: 'question or answer', version: 1 },

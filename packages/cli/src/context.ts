@@ -8,6 +8,7 @@
 
 import type { Readable } from 'node:stream';
 import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/daemon/cosigner';
+import type { Act } from '@quorumsign/home/history';
 
 export interface CommandContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -22,6 +23,8 @@ export interface CommandContext {
   now(): Date;
   /** When the operator gave the command, ms since 1970. A `resume` ends no later pause. */
   readonly givenMs?: number | undefined;
+  /** What the machines are to record of this command. */
+  readonly act?: Act | undefined;
   randomBytes(length: number): Uint8Array;
   /** Reads a secret without showing it; undefined if there is no terminal. */
   readonly promptSecret: ((question: string) => Promise<string>) | undefined;

@@ -10,7 +10,7 @@ import { LOG_FORMATS, LOG_LEVELS } from '@quorumsign/home';
 import { Command, CommanderError } from 'commander';
 import { type CommandAnswer, nextStepLines, printAnswer } from './answer.js';
 import { dashed, type Fields, flag, text, type Values, withDefaults } from './command-table/fields.js';
-import { DEFAULT_FILE, fieldsOf, ONLY, type Row } from './command-table/row.js';
+import { DEFAULT_FILE, fieldsOf, ONLY, type Row, urgencyOf } from './command-table/row.js';
 import { TABLE } from './command-table/table.js';
 import { type CommandContext, type GlobalOptions, withoutControls } from './context.js';
 import { exitCodeOf } from './errors.js';
@@ -96,6 +96,7 @@ function globalFields({ userDirectory }: CommandContext): Fields {
     }),
     // It has no variable, because a leftover one would choose the passphrase of a new cluster.
     offlinePassphraseFile: text('file', 'read the passphrase of the backup keys and the CA; - asks for it'),
+    reason: text('text', 'why you give a command that changes something; the history and the receivers get it'),
     yes: flag('ask no questions; a passphrase is still needed', { short: 'y' }),
   };
 }
@@ -132,10 +133,17 @@ async function runRow(row: Row, command: Command, context: CommandContext): Prom
   const options = globalsOf(command);
   const given = readFields(command, fieldsOf(row));
   const file = fileOf(row, command, given);
-  const answer =
-    file === undefined
-      ? await (await row.handler?.())?.(withDefaults(fieldsOf(row), given), options, context)
-      : await runWithFile(row, { command, given, file }, options, context);
+  const { home, reason } = command.optsWithGlobals();
+  // Most commands leave no entry, and need not load the code for it.
+  const acts = urgencyOf(row, given) && (await import('./acts.js'));
+  const act = acts?.actOf(row, given, context, reason);
+  const here = async () => (await row.handler?.())?.(withDefaults(fieldsOf(row), given), options, { ...context, act });
+  const isForCluster = file !== undefined || row.input?.file?.default === DEFAULT_FILE;
+  const inHome = () =>
+    acts && home && !isForCluster ? acts.recorded({ home, act, isUrgent: row.isUrgent }, context, here) : here();
+  const answer = await (file === undefined
+    ? inHome()
+    : runWithFile(row, { command, given, file }, options, { ...context, act }));
   if (typeof answer !== 'object') return answer ?? EXIT_OK;
   printAnswer(context, options, answer);
   if (answer.problem !== undefined) throw answer.problem;

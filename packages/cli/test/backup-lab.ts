@@ -45,11 +45,11 @@ export async function makeLab(isEncrypted = false): Promise<Lab> {
   };
 }
 
-/** The mode and content of everything below a folder. */
+/** The mode and content of everything below a folder. Also a command that is refused leaves an act, so those are left out. */
 export async function treeOf(folder: string, except = /^$/): Promise<Record<string, string>> {
   const tree: Record<string, string> = {};
   for (const name of await readdir(folder, { recursive: true })) {
-    if (except.test(name)) continue;
+    if (except.test(name) || /(^|\/)audit($|\/acts)/.test(name)) continue;
     const found = await stat(join(folder, name));
     tree[name] = found.isFile() ? await readFile(join(folder, name), 'latin1') : 'directory';
   }

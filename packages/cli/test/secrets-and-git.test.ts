@@ -48,5 +48,5 @@ it('Git takes nothing of a restored home', async () => {
   await writeFile(join(lab.cluster.home('own'), 'notes.md'), 'mine');
   for (const name of ['new', 'own']) await lab.cluster.must(name, 'backup', 'restore', file, ...lab.key);
   expect(takenByGit(lab.cluster.home('new'))).toEqual([]);
-  expect(takenByGit(lab.cluster.home('own'))).toEqual(['.gitignore', 'notes.md']);
+  expect(takenByGit(lab.cluster.home('own'))).toEqual(['.gitignore', 'audit/acts/000000000001.jsonl', 'notes.md']);
 });

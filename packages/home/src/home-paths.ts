@@ -21,6 +21,8 @@ export interface HomePaths {
   readonly adminSocket: string;
   /** What this cosigner has seen. `recover` needs it to know what was signed last. */
   readonly history: string;
+  /** Who has given which command. */
+  readonly acts: string;
 }
 
 export function homePaths(root: string): HomePaths {
@@ -37,5 +39,6 @@ export function homePaths(root: string): HomePaths {
     switchHeights: join(root, 'next-keys.json'),
     adminSocket: join(root, 'admin.sock'),
     history: join(root, 'audit'),
+    acts: join(root, 'audit', 'acts'),
   };
 }

@@ -90,6 +90,7 @@ export { NODE_TLS_FILES, type NodeTlsSources, readNodeTlsFiles } from './create/
 export { type NewChain, writeCluster } from './create/write-cluster.js';
 export { asFile } from './files/as-file.js';
 export { keepOutOfGit } from './files/git-ignore.js';
+export { jsonIn } from './files/json.js';
 export { readYaml, type YamlProblem } from './files/read-yaml.js';
 export { oneAtATime } from './files/several.js';
 export { fileProblem, readFileAsIs, readTextFile } from './files/text-file.js';

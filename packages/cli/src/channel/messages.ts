@@ -12,6 +12,7 @@
 
 import type { Readable } from 'node:stream';
 import type { PartRequest } from '@quorumsign/daemon/apply';
+import { type Act, givenActSchema } from '@quorumsign/home/history';
 import { z } from 'zod';
 import type { NextStep } from '../answer.js';
 import type { Field, Values } from '../command-table/fields.js';
@@ -23,13 +24,16 @@ export const HELLO = '{"hello":1}';
 export const LINE_CHARACTERS_MAX = 32 * 1024 * 1024;
 
 /** A step of `cluster apply`, or an operation of the table. */
-export type Request =
-  { readonly part: PartRequest } | { readonly operation: Operation; readonly output: 'text' | 'json' };
+export type Request = { readonly act?: Act | undefined } & (
+  | { readonly part: PartRequest }
+  | { readonly operation: Operation; readonly output: 'text' | 'json' }
+);
 
+const act = givenActSchema.optional();
 const requestSchema = z.union([
   // `doPart` checks it. Its schema loads the whole cosigner, which a pause must not wait for.
-  z.object({ part: z.custom<PartRequest>((part) => part !== undefined) }),
-  z.object({ operation: z.custom<Operation>(isOperation), output: z.enum(['text', 'json']) }),
+  z.object({ part: z.custom<PartRequest>((part) => part !== undefined), act }),
+  z.object({ operation: z.custom<Operation>(isOperation), output: z.enum(['text', 'json']), act }),
 ]);
 
 const nextStepsSchema: z.ZodType<readonly NextStep[]> = z.array(

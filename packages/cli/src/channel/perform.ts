@@ -2,17 +2,22 @@
 
 import { EXIT_OK, type ExitCode, usageError } from '@quorumsign/base';
 import { asFile, readTextFile } from '@quorumsign/home';
+import { z } from 'zod';
+import { actOf, carriedAct, newAct, recorded } from '../acts.js';
 import type { CommandAnswer } from '../answer.js';
 import { type Values, withDefaults } from '../command-table/fields.js';
-import { fieldsOf } from '../command-table/row.js';
-import { rowOf } from '../command-table/table.js';
+import { fieldsOf, urgencyOf } from '../command-table/row.js';
+import { type Input, rowOf } from '../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../context.js';
 import { exitCodeOf, refusalOf } from '../errors.js';
-import type { Reply, Request } from './messages.js';
+import { parseJson, type Reply, type Request } from './messages.js';
+import { assertAsksForChannel, performOnCall } from './on-call.js';
 import { serve } from './serve.js';
 
 /** The first home of the largest cluster has a few megabytes. */
 const PART_BYTES_MAX = 16 * 1024 * 1024;
+/** These steps change nothing, and give nothing out. */
+const UNRECORDED: readonly string[] = ['report', 'unlock', 'try-secret'];
 
 /**
  * `cluster serve`: the one process that an operator's run has on this machine. Never resolves: the end of the
@@ -20,7 +25,12 @@ const PART_BYTES_MAX = 16 * 1024 * 1024;
  *
  * @throws Problem `USAGE`
  */
-export function clusterServe(_input: object, { home }: GlobalOptions, context: CommandContext): Promise<never> {
+export function clusterServe(
+  { onCall }: Input<'cluster serve'>,
+  { home }: GlobalOptions,
+  context: CommandContext,
+): Promise<never> {
+  if (onCall !== undefined) assertAsksForChannel(context);
   const caller = context.caller?.();
   if (caller === undefined) throw usageError('cluster serve needs a process of its own');
   return new Promise(() =>
@@ -29,7 +39,10 @@ export function clusterServe(_input: object, { home }: GlobalOptions, context: C
       exit: caller.cancel,
       write: (text) => context.stdout.write(text),
       every: context.every,
-      perform: (request, say, givenMs) => perform(request, say, home, { ...context, givenMs }),
+      perform: (request, say, givenMs) => {
+        const run = (allowed: Request): Promise<Reply> => perform(allowed, say, home, { ...context, givenMs });
+        return onCall === undefined ? run(request) : performOnCall(onCall, request, context, run);
+      },
     }),
   );
 }
@@ -40,7 +53,7 @@ export async function clusterPart(
   { home }: GlobalOptions,
   context: CommandContext,
 ): Promise<CommandAnswer> {
-  return await performPart(await readTextFile(request, PART_BYTES_MAX), home, context);
+  return await performPart(await readTextFile(request, PART_BYTES_MAX), home, { ...context, act: carriedAct(context) });
 }
 
 /** Never rejects. The operator has approved the request on the other side. */
@@ -54,7 +67,12 @@ export async function perform(
   const write = (text: string): void => {
     printed += text;
   };
-  const context = { ...system, stderr: { isTerminal: false, write: say }, stdout: { isTerminal: false, write } };
+  const context = {
+    ...system,
+    act: request.act,
+    stderr: { isTerminal: false, write: say },
+    stdout: { isTerminal: false, write },
+  };
   const failure = (error: unknown) => ({ code: exitCodeOf(error), refusal: refusalOf(error) });
   try {
     const answer =
@@ -76,7 +94,11 @@ export async function perform(
 async function performPart(text: string, home: string, context: CommandContext): Promise<CommandAnswer> {
   // It loads the whole cosigner, which a pause must not wait for.
   const { doPart } = await import('@quorumsign/daemon/apply');
-  return { json: await doPart(context, home, text), text: '', isJson: true };
+  const step = parseJson(z.object({ do: z.string() }), text)?.do ?? '';
+  // Every run that changes a machine takes its lease, also one that names no act.
+  const unnamed = step === 'lock' ? newAct('cluster apply, or another command of release 0.4.0', context) : undefined;
+  const act = UNRECORDED.includes(step) ? undefined : (context.act ?? unnamed);
+  return { json: await recorded({ home, act }, context, () => doPart(context, home, text)), text: '', isJson: true };
 }
 
 async function performOperation(
@@ -86,7 +108,13 @@ async function performOperation(
 ): Promise<CommandAnswer | ExitCode> {
   const row = rowOf(operation);
   const [fields, handler] = [fieldsOf(row), await row.handler?.()];
-  const run = async (given: Values) => (await handler?.(withDefaults(fields, given), options, context)) ?? EXIT_OK;
+  const act = urgencyOf(row, operation) && (context.act ?? actOf(row, operation, context));
+  const run = (given: Values) =>
+    recorded(
+      { home: options.home, act, isUrgent: row.isUrgent },
+      context,
+      async () => (await handler?.(withDefaults(fields, given), options, context)) ?? EXIT_OK,
+    );
   const file = Object.keys(operation).find((key) => fields[key]?.isSentAsText);
   if (file === undefined) return await run(operation);
   return await asFile(options.home, String(operation[file]), (path) => run({ ...operation, [file]: path }));

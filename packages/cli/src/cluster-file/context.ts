@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HomeContext } from '@quorumsign/home';
+import type { Act } from '@quorumsign/home/history';
 import { type CommandContext, type GlobalOptions, withoutControls } from '../context.js';
 import type { CosignerEntry, Wanted } from './file/schema.js';
 import { connect, type Machine } from './machines/machine.js';
@@ -9,6 +10,7 @@ import { connect, type Machine } from './machines/machine.js';
 export interface ClusterContext extends HomeContext {
   /** When the operator gave the command, ms since 1970. */
   readonly givenMs?: number | undefined;
+  readonly act?: Act | undefined;
   /** Undefined: a command that needs the offline passphrase asks for it. */
   readonly offlinePassphraseFile?: string | undefined;
   connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine;

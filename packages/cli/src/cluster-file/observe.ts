@@ -6,6 +6,7 @@ import { messageOf, Problem, refused } from '@quorumsign/base';
 import { type HomeReport, reportSchema } from '@quorumsign/daemon/apply';
 import { configSchema, decodeChange, parseChangeFile, parseWritten } from '@quorumsign/home';
 import { z } from 'zod';
+import { onCallOnly } from '../channel/on-call.js';
 import type { ClusterContext } from './context.js';
 import { isOlder, OLDEST_RELEASE, passphraseCommandFor, releaseOf, serviceOf, type Wanted } from './file/schema.js';
 import { failureOf } from './machines/failure.js';
@@ -18,6 +19,7 @@ export const probeSchema = z.object({
   linked: z.string().max(255),
   seconds: z.int().min(0),
   has: z.object({ program: z.boolean(), release: z.boolean(), user: z.boolean(), files: z.boolean() }),
+  logins: z.base64().optional(),
   fitness: z
     .object({
       systemd: z.int(),
@@ -61,7 +63,7 @@ export function hostsOf(
   if (unknown !== undefined) throw refused(`--only: the file has no ${unknown}. Its cosigners are ${names.join(', ')}`);
   return wanted.cosigners
     .filter(({ name }) => only.length === 0 || only.includes(name))
-    .map((entry) => new Host(entry, context.connect(entry, wanted)));
+    .map((entry) => new Host(entry, context.connect(entry, wanted), context.act));
 }
 
 export const LATE = 'it is slow or down, and this command does not need it';
@@ -120,15 +122,19 @@ async function look(
   if (serviceOf(entry) !== 'systemd') return await ask();
   const release = releaseOf(wanted, entry);
   const checks = readsFitness ? ['fitness', passphraseCommandFor(wanted, entry)?.[0] ?? ''] : [];
-  const probe = host.parse(
-    probeSchema,
-    await host.script('probe', [release?.name ?? 'quorumsign', ...checks], { signal }),
-  );
+  const probed = await host.script('probe', [release?.name ?? 'quorumsign', ...checks], { signal }).catch(ifOnCall);
+  if (probed === undefined) return await ask();
+  const probe = host.parse(probeSchema, probed);
   // An old file may name release 0.3.0. Its program may still be unpacked there, and would be refused.
   if (release !== undefined && probe.has.release && !isOlder(release.version, probe.linked))
     host.program = `/opt/${release.name}/bin/quorumsign`;
   const canReport = probe.has.user && (probe.has.release || probe.has.program);
   return canReport ? { ...(await ask()), probe } : { ...NOTHING, name, entry, probe, isRead: false, proposals: [] };
+}
+
+/** Such a key runs no script. Its one program reports by itself. */
+function ifOnCall(error: unknown): undefined {
+  if (!messageOf(error).includes(onCallOnly().text)) throw error;
 }
 
 /**

@@ -20,6 +20,7 @@ export const BACKUP_ROWS = [
       passphraseFile: passphraseFile('encrypts it, if keys.backup has no key'),
     },
     handler: async () => (await import('../commands/backup.js')).backupCreate,
+    act: 'silent',
     where: 'own',
     looksAt: ['offline'],
   }),
@@ -45,6 +46,7 @@ export const BACKUP_ROWS = [
     job: 'steps',
     input: { ...OPENING, newPassphraseFile: passphraseFile('with --identity: replaces a lost passphrase') },
     handler: async () => (await import('../commands/backup.js')).backupRestore,
+    act: 'message',
   }),
 ] as const;
 
@@ -87,6 +89,7 @@ export const CERTS_ROWS = [
       days: DAYS,
     },
     handler: async () => (await import('../commands/certs/renew.js')).certsRenew,
+    act: 'message',
     leftToApply: { first: 'Bring the CA back', flag: '--renew-certificates', unless: 'certificate' },
   }),
   operation({
@@ -97,6 +100,7 @@ export const CERTS_ROWS = [
       passphraseFile: passphraseFile('passphrase of a key'),
     },
     handler: async () => (await import('../commands/certs/show.js')).certsShow,
+    isForOnCall: true,
     where: 'each',
     onlyReads: true,
   }),

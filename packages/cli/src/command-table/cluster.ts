@@ -8,6 +8,7 @@ const PLAN = {
   file: FILE,
   only: ONLY,
   renew: list('name', 'give this emptied cosigner a new home. Nobody else may have its old disk; repeatable'),
+  goBack: flag('bring back settings, secrets or a threshold that the cluster has left behind'),
   renewCertificates: flag('renew the certificates now, however long they still last'),
 };
 
@@ -79,6 +80,7 @@ export const CLUSTER_ROWS = [
     about: 'show the plan, ask, and make the machines match cluster.yaml',
     input: PLAN,
     handler: async () => (await import('../commands/with-file/cluster.js')).clusterApply,
+    act: 'message',
   }),
   command({
     name: 'cluster part',
@@ -91,6 +93,7 @@ export const CLUSTER_ROWS = [
     name: 'cluster serve',
     about: 'answer the commands that an operator runs beside cluster.yaml',
     job: 'steps',
+    input: { onCall: text('name', 'the person whose ssh key has logged in, and may only look and pause') },
     handler: async () => (await import('../channel/perform.js')).clusterServe,
   }),
 ] as const;

@@ -39,6 +39,7 @@ export const KEYS_ROWS = [
       passphraseFile: passphraseFile('for --home-key, if the cosigner is stopped'),
     },
     handler: async () => (await import('../commands/keys/show.js')).keysShow,
+    isForOnCall: true,
     where: 'each',
     onlyReads: true,
   }),
@@ -50,6 +51,7 @@ export const KEYS_ROWS = [
       next: flag('the next key of a rotation'),
     },
     handler: async () => (await import('../commands/keys/show.js')).keysPubkey,
+    isForOnCall: true,
     where: 'one',
     onlyReads: true,
   }),
@@ -77,6 +79,7 @@ export const KEYS_ROWS = [
       identity: text('file', 'private key of a backup key, if the old passphrase is lost'),
     },
     handler: async () => (await import('../commands/keys/home-key.js')).keysRotatePassphrase,
+    act: 'message',
   }),
   command({
     name: 'keys import',
@@ -98,6 +101,7 @@ export const KEYS_ROWS = [
       plaintextShares: flag('stores the share in the clear'),
     },
     handler: async () => (await import('../commands/keys/import.js')).keysImport,
+    act: 'message',
   }),
   command({
     name: 'keys export',
@@ -115,6 +119,7 @@ export const KEYS_ROWS = [
       dryRun: flag('only check that it would work. The cluster signs on'),
     },
     handler: async () => (await import('../commands/keys/export.js')).keysExport,
+    act: 'wakes',
     withFile: {
       about: 'pause one chain of this cluster.yaml, and write its key on this computer',
       handler: async () => (await import('../commands/with-file/keys-export.js')).exportFromCluster,
@@ -167,6 +172,7 @@ export const KEYS_ROWS = [
       rpc: list('url', 'RPC endpoint; without a state or floor the chain stands by; repeatable'),
     },
     handler: async () => (await import('../commands/keys/split.js')).keysSplit,
+    act: 'message',
     leftToApply: { first: 'Add the chain to the file, with keyFile' },
   }),
   operation({
@@ -230,5 +236,6 @@ export const KEYS_ROWS = [
       neverSigned: flag('for --from: the key has never signed anything'),
     },
     handler: async () => (await import('../commands/keys/rescue.js')).keysRescue,
+    act: ({ from }) => (from === undefined ? 'message' : 'wakes'),
   }),
 ] as const;

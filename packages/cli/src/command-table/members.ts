@@ -10,6 +10,7 @@ export const MEMBERS_ROWS = [
     about: 'show the members, and how far a change of them has come',
     job: 'keys',
     handler: async () => (await import('../commands/members/change.js')).membersShow,
+    isForOnCall: true,
     where: 'one',
     onlyReads: true,
   }),

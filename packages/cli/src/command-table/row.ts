@@ -5,6 +5,7 @@
  */
 
 import type { ExitCode } from '@quorumsign/base';
+import type { Act } from '@quorumsign/home/history';
 import type { CommandAnswer } from '../answer.js';
 import type { CommandContext, GlobalOptions } from '../context.js';
 import { type Fields, type InputOf, list, type SentOf, type Values } from './fields.js';
@@ -18,6 +19,8 @@ export type Handler<Input = Values> = (
 
 /** The table loads the code of no command. So each starts fast, and a cosigner holds only its own. */
 type Lazy<Code> = () => Promise<Code>;
+
+type Urgency = Act['urgency'];
 
 /** What `--file` and `--only` say. */
 export interface OnFile {
@@ -50,6 +53,8 @@ interface CommandRow<Input = Values> {
   /** What to type after `quorumsign`, if the name is not enough. */
   readonly example?: string;
   readonly input?: Fields;
+  /** It leaves an entry in the history. Every operation does unless it `onlyReads`, by default with a message. */
+  readonly act?: Urgency | ((given: Partial<Input>) => Urgency);
   /** Its noun alone means this command. */
   readonly isDefault?: true;
   /** With `--file`, this runs on the operator's computer in place of `handler`. */
@@ -81,6 +86,8 @@ interface OperationRow<Input = Values, Sent = Values> extends CommandRow<Input> 
   readonly asksItself?: true;
   /** It changes nothing, so a signal may end it without a word. */
   readonly onlyReads?: true;
+  /** An ssh key of `onCall` may give it. Its answer must have no secret. */
+  readonly isForOnCall?: true;
   /** It changes the homes, so new backups follow. */
   readonly outdatesBackups?: true;
   /** Votes are missed until the operator's next step, so no machine is waited for that it does not need. */
@@ -123,6 +130,11 @@ export function operation<
   >,
 ): TypedRow<{ name: Name; input: InputOf<Input & Local>; handler: Run; sent: SentOf<Input>; where: At }> {
   return { ...(row as Row), isOperation: true };
+}
+
+/** @returns undefined for a command that leaves no entry */
+export function urgencyOf({ act, isOperation, onlyReads }: Row, given: Values): Urgency | undefined {
+  return (typeof act === 'function' ? act(given) : act) ?? (isOperation && !onlyReads ? 'message' : undefined);
 }
 
 export function fieldsOf({ input, local }: Row): Fields {

@@ -18,6 +18,7 @@ export const SIGNING_ROWS = [
     example: 'pause my-chain-1',
     input: { chainId: CHAIN },
     handler: async () => (await import('../commands/pause.js')).pause,
+    isForOnCall: true,
     where: 'own',
     outdatesBackups: true,
     isUrgent: true,
@@ -60,6 +61,7 @@ export const SIGNING_ROWS = [
     name: 'state show',
     about: 'show the last height, round and step that each cosigner has signed',
     handler: async () => (await import('../commands/state.js')).stateShow,
+    isForOnCall: true,
     where: 'each',
     onlyReads: true,
   }),
@@ -83,6 +85,7 @@ export const SIGNING_ROWS = [
       acceptFloor: ACCEPT_FLOOR,
     },
     handler: async () => (await import('../commands/state-reset.js')).stateReset,
+    act: 'wakes',
     where: 'own',
     risk: ({ chainId, resetNumber }) =>
       `Each cosigner restarts, and unless it has reset number ${resetNumber} already, forgets all that it has signed for ${chainId}. If that chain goes on from where it was, the validator signs twice and loses its stake. Its nodes must be stopped.`,
@@ -96,6 +99,7 @@ export const SIGNING_ROWS = [
     about: 'make the first store of a cosigner whose volume is empty',
     input: { neverSigned: flag('chains without a floor have never signed anything') },
     handler: async () => (await import('../commands/state.js')).storeInit,
+    act: 'message',
   }),
   operation({
     name: 'recover',
@@ -134,6 +138,7 @@ export const SIGNING_ROWS = [
     },
     local: { unreadable: list('dir', 'a last resort: go on without this old store or history of this machine') },
     handler: async () => (await import('../commands/recover/recover.js')).recover,
+    act: ({ rehearse }) => (rehearse ? 'message' : 'wakes'),
     where: 'own',
     risk: () =>
       'Each machine that takes part gets a new store. The validator can double sign if a height is too low, if a destroyed disk still exists, or if a snapshot or clone is not named with --restored.',

@@ -10,7 +10,7 @@ import {
   wordsOf,
 } from '@quorumsign/daemon';
 import { homePaths } from '@quorumsign/home';
-import { readHistory, verifyHistory } from '@quorumsign/home/history';
+import { type HistoryEntry, type OnNewer, readHistory, verifyActs, verifyHistory } from '@quorumsign/home/history';
 import { z } from 'zod';
 import type { CommandAnswer } from '../answer.js';
 import type { Input } from '../command-table/table.js';
@@ -35,30 +35,47 @@ export async function history(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<ExitCode> {
-  const sinceMs = durationMs('--since', flags.since);
+  const nowMs = context.now().getTime();
+  const sinceMs = flags.acts && flags.since === undefined ? nowMs : durationMs('--since', flags.since ?? '1h');
   await loadCommandConfig(options.home, context);
-  const { history: directory } = homePaths(options.home);
-  let since = new Date(context.now().getTime() - sinceMs);
-  let last = 0;
+  const paths = homePaths(options.home);
   const warned = new Set<string>();
   const warn = ({ message }: Error): void => {
     if (!warned.has(message)) context.stderr.write(withoutControls(`warning: events are left out. ${message}\n`));
     warned.add(message);
   };
+  const [newActs, newEvents] = [
+    reader(paths.acts, nowMs - sinceMs, warn),
+    reader(paths.history, nowMs - sinceMs, warn),
+  ];
+  const show = (entry: HistoryEntry): void => {
+    const text = options.output === 'json' ? JSON.stringify(entry) : withoutControls(`${entry.at}  ${wordsOf(entry)}`);
+    context.stdout.write(`${text}\n`);
+  };
   const print = async (): Promise<false> => {
-    for await (const entry of readHistory(directory, since, warn)) {
-      if (entry.n <= last) continue;
-      last = entry.n;
-      since = new Date(entry.at);
-      const text =
-        options.output === 'json' ? JSON.stringify(entry) : withoutControls(`${entry.at}  ${wordsOf(entry)}`);
-      context.stdout.write(`${text}\n`);
+    const acts = await Array.fromAsync(newActs());
+    for await (const entry of flags.acts ? [] : newEvents()) {
+      while (acts[0] !== undefined && acts[0].at <= entry.at) acts.splice(0, 1).forEach(show);
+      show(entry);
     }
+    acts.forEach(show);
     return false;
   };
   await print();
   if (flags.follow) await repeatUntilStopped(context, FOLLOW_MS, print);
   return EXIT_OK;
+}
+
+/** @returns a function that gives the entries which it has not given before */
+function reader(directory: string, sinceMs: number, onNewer: OnNewer): () => AsyncGenerator<HistoryEntry> {
+  let [since, last] = [new Date(sinceMs), 0];
+  return async function* () {
+    for await (const entry of readHistory(directory, since, onNewer)) {
+      if (entry.n <= last) continue;
+      [since, last] = [new Date(entry.at), entry.n];
+      yield entry;
+    }
+  };
 }
 
 /** `explain`: the story of a height, from all cosigners that answer. */
@@ -92,11 +109,19 @@ export async function auditVerify(
   context: CommandContext,
 ): Promise<CommandAnswer> {
   await loadCommandConfig(options.home, context);
-  const { entries, since, problems } = await verifyHistory(homePaths(options.home).history);
-  const sound =
-    since === undefined ? 'the history is empty' : `${entries} entries since ${since}, and none was changed or removed`;
+  const paths = homePaths(options.home);
+  const [events, acts] = [await verifyHistory(paths.history), await verifyActs(paths.acts)];
+  const [entries, problems] = [events.entries, [...events.problems, ...acts.problems]];
+  const { since } = events;
+  const counts = [
+    since && `${entries} entries since ${since}`,
+    acts.since && `${acts.entries} acts since ${acts.since}`,
+  ];
+  const sound = counts.some(Boolean)
+    ? `${counts.filter(Boolean).join(', ')}, and none was changed or removed`
+    : 'the history is empty';
   return {
-    json: { ok: problems.length === 0, entries, since: since ?? null, problems },
+    json: { ok: problems.length === 0, entries, since: since ?? null, acts: acts.entries, problems },
     text: problems.length === 0 ? sound : problems.join('\n'),
     problem: checkFailed(problems.length),
   };

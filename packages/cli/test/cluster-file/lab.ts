@@ -84,6 +84,8 @@ export class Lab {
   heard = '';
   told = '';
   questions = 0;
+  /** For tests that share a cluster, and so take back each other's settings. */
+  goBack = false;
   /** The time that the machines tell root. It stands still. */
   clockSeconds = 0;
   /** The operator of a command with `--file`. */
@@ -162,11 +164,16 @@ export class Lab {
   }
 
   plan(edits: Partial<ClusterFile> = {}): Promise<Plan> {
-    return planFile(this.context, { file: this.save({ ...this.file, ...edits }) });
+    return planFile(this.context, { file: this.save({ ...this.file, ...edits }), goBack: this.goBack });
   }
 
   apply(more: Partial<PlanRequest> = {}): Promise<Plan> {
-    return applyFile(this.context, { file: this.save(), approve: async () => void this.questions++, ...more });
+    return applyFile(this.context, {
+      file: this.save(),
+      goBack: this.goBack,
+      approve: async () => void this.questions++,
+      ...more,
+    });
   }
 
   async forward(command: string, ...flags: string[]): Promise<Answer[]> {

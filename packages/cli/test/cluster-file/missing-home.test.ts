@@ -13,7 +13,7 @@ it('a run takes the lease of each home that is left, and makes no lost one', asy
   mkdirSync(join(folder, 'alpha'));
   writeFileSync(join(folder, 'alpha', 'quorumsign.yaml'), 'cosigner: alpha');
   const cosigners = ['alpha', 'gamma'].map((name) => ({ ...entryOf(name), home: join(folder, name) }));
-  const there = { now: () => new Date() };
+  const there = { now: () => new Date(), environment: {}, randomBytes };
   const connect = ({ name, home }) => ({
     name,
     open: async () => ({ call: (request) => perform(request, () => {}, home, there) }),

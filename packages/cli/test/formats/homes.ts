@@ -45,7 +45,7 @@ export function expectNewer(said: string, title: string): void {
 export async function contentOf(folder: string, except = /^$/): Promise<Record<string, string>> {
   const content: Record<string, string> = {};
   for (const name of await readdir(folder, { recursive: true })) {
-    if (except.test(name) || !(await stat(join(folder, name))).isFile()) continue;
+    if (except.test(name) || name.startsWith('audit/acts/') || !(await stat(join(folder, name))).isFile()) continue;
     content[name] = createHash('sha256')
       .update(await readFile(join(folder, name)))
       .digest('hex');

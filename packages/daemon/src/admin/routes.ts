@@ -28,6 +28,7 @@ export interface RouteDeps extends Omit<ResumeDeps, 'signal'> {
   /** Those of a key's rotation. */
   readonly rotation: Readonly<Record<string, Route>>;
   testReceivers(): Promise<unknown>;
+  recordAct: Route;
 }
 
 export function adminRoutes(deps: RouteDeps): Record<string, Route> {
@@ -48,6 +49,7 @@ export function adminRoutes(deps: RouteDeps): Record<string, Route> {
       return { allowed: true };
     },
     '/notify/test': async () => ({ receivers: await deps.testReceivers() }),
+    '/acts': deps.recordAct,
     '/members/show': members.show,
     '/members/change': members.change,
     '/members/apply': members.apply,

@@ -1,5 +1,6 @@
 export { type BackedUpHome, backedUpHome } from './backed-up-home.js';
 export { PREPARED_KEY_FILE } from './delivery.js';
+export type { Revision } from './edits.js';
 export { type Told, toldSchema } from './knowledge.js';
 export { LEASE_MS } from './lease.js';
 export { type Delivery, type HomeReport, type PartRequest, type ReportedStatus, reportSchema } from './messages.js';

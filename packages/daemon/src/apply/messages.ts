@@ -13,8 +13,11 @@ import {
   SECRET_BYTES_MAX,
   SERVICES,
 } from '@quorumsign/home';
+import { givenActSchema } from '@quorumsign/home/history';
 import { z } from 'zod';
 import { height, statusSchema } from '../status/status-schema.js';
+import { revisionSchema, revisionsSchema } from './edits.js';
+import { horcruxStepSchema } from './horcrux.js';
 
 const word = z.string().max(300);
 const pem = z.string().max(64 * 1024);
@@ -62,6 +65,8 @@ export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
   z.object({ do: z.literal('tokens'), run: runId, tokens: z.array(token).max(SERVICES.length) }),
+  z.object({ do: z.literal('revision'), run: runId, revision: revisionSchema }),
+  z.object({ do: z.literal('horcrux'), run: runId, step: horcruxStepSchema }),
   z.object({ do: z.literal('backup') }),
   z.object({ do: z.literal('knowledge') }),
   z.object({ do: z.literal('restore'), run: runId, homeKey: word, archive: z.base64() }),
@@ -107,6 +112,11 @@ export const reportSchema = z.object({
   lease: z.object({ run: runId, idleMs: z.number() }).optional(),
   /** Without it, the command of release 0.4.0 would not try the passphrase before a restart. */
   hasChannel: z.boolean().optional(),
+  /** The caller's ssh key may only look and pause, and has got only a part of the report. */
+  isOnCall: z.boolean().optional(),
+  /** Missing if the program there keeps none. */
+  revisions: revisionsSchema.optional(),
+  lastApply: givenActSchema.pick({ by: true, reason: true }).extend({ at: z.iso.datetime() }).optional(),
   config: configText.optional(),
   ca: pem.optional(),
   certificate: pem.optional(),

@@ -13,6 +13,8 @@ import {
 } from '@quorumsign/home';
 import { replacePrivateFile } from '@quorumsign/home/keystore';
 import { acceptDelivery, storeDelivery } from './delivery.js';
+import { addRevision } from './edits.js';
+import { doHorcruxStep } from './horcrux.js';
 import { tellKnowledge } from './knowledge.js';
 import { assertLease, releaseLease, renewLease, takeLease } from './lease.js';
 import { type PartRequest, requestSchema } from './messages.js';
@@ -36,6 +38,8 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   else if (request.do === 'unlock') await releaseLease(home, request.run);
   else if (request.do === 'try-secret') await trySecret(context, home, request.command);
   else await assertLease(home, request.run, now);
+  if (request.do === 'horcrux') return await doHorcruxStep(context, home, request.step);
+  if (request.do === 'revision') await addRevision(home, request.revision);
   if (request.do === 'make-secret') await makeSecret(context, home, request.command);
   if (request.do === 'deliver') await storeDelivery(home, request.delivery);
   if (request.do === 'restore') await restoreHome(home, request);

@@ -14,15 +14,18 @@ import {
   readTextFile,
   takeSnapshot,
 } from '@quorumsign/home';
+import { recentActs } from '@quorumsign/home/history';
 import { addressOf, hasHomeKey, listShares, readGroup, readPreparedHomeKey } from '@quorumsign/home/keystore';
 import { hasStore, readStore } from '@quorumsign/home/store';
 import { z } from 'zod';
 import { hasShareFiles, PREPARED_KEY_FILE, readDelivery } from './delivery.js';
+import { readRevisions } from './edits.js';
 import { readLease } from './lease.js';
 import { type HomeReport, type ReportedKey, reportSchema } from './messages.js';
 import { askCosigner, readLoaded, readNeed } from './running.js';
 import { readTokenDigests } from './secret.js';
 
+const APPLY = 'cluster apply';
 /** A change of epoch may remove the files that a reading has just listed. */
 const READINGS_MAX = 3;
 /** A hung cosigner is asked only once. Otherwise the caller would give up before it hears the cause. */
@@ -47,10 +50,13 @@ async function readOnce(home: string, now: Date): Promise<HomeReport> {
   const delivery = await readDelivery(home);
   const status = await askCosigner(home, '/cluster');
   const isMade = await hasStore(paths.store);
+  const applies = await recentActs(paths.acts, APPLY).catch(() => []);
   // The schema drops every other field, such as the content of a delivery.
   return reportSchema.parse({
     lease: await readLease(home, now),
     hasChannel: true,
+    revisions: await readRevisions(home),
+    lastApply: applies.findLast(({ what, failure }) => what.startsWith(APPLY) && failure === undefined),
     config: await textOf(paths.config),
     ca: await textOf(join(paths.tls, 'ca.pem')),
     certificate: await textOf(join(paths.tls, 'cert.pem')),

@@ -151,7 +151,7 @@ export interface CosignerDeps {
    * Answers a question of another cosigner, which may lie. The peer gets no answer if this function
    * is missing or rejects.
    */
-  readonly answer?: (question: Uint8Array) => Promise<Uint8Array>;
+  readonly answer?: (question: Uint8Array, peer: string) => Promise<Uint8Array>;
   /**
    * The change that has admitted this cosigner. Its operator has authorised it by starting this
    * home.

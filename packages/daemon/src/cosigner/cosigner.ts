@@ -191,7 +191,7 @@ class CosignerShell implements Cosigner {
       },
       disconnected: (connection, reason) => this.#disconnected(connection, reason),
       question: ({ peer }, question, answer) => {
-        const answered = isKeyQuestion(question) ? this.#keys.answer(peer, question) : this.#answer(question);
+        const answered = isKeyQuestion(question) ? this.#keys.answer(peer, question) : this.#answer(question, peer);
         answered.then(answer, () => answer(undefined));
       },
     });

@@ -243,5 +243,10 @@ export function wordsOf(entry: HistoryEntry): string {
       return `${entry.what}: ${entry.text}`;
     case 'gap':
       return `${entry.events} events are missing, because the disk did not take them`;
+    case 'act': {
+      const { by, login, through, what, reason, failure } = entry;
+      if (failure !== undefined) return `${by}: ${what} has FAILED on ${through} (${failure})`;
+      return `${by}${login && ` (${login})`} through ${through}: ${what}${reason ? `. Reason: ${reason}` : ''}`;
+    }
   }
 }

@@ -84,8 +84,12 @@ export class Channel {
     if (result === 'delivered') this.#deliveredMs = this.#deps.clock.nowMs();
   }
 
-  async test(): Promise<Outcome> {
-    const message = this.#testMessage();
+  test(): Promise<Outcome> {
+    return this.sendNow(this.#testMessage());
+  }
+
+  /** For a message that no other cosigner sends, so it needs no turn. */
+  async sendNow(message: Message): Promise<Outcome> {
     let outcome = await this.sender.send(message);
     if (outcome.result === 'limited' && this.sender.waitMs <= TEST_WAIT_MS_MAX) {
       await new Promise<void>((resolve) => this.#deps.clock.setTimer(this.sender.waitMs, resolve));

@@ -8,7 +8,8 @@ export interface Message {
   readonly key: string;
   /** How often the incident was announced again. */
   readonly reminders: number;
-  readonly state: 'firing' | 'resolved' | 'test';
+  /** `act`: an operator has given a command. No end follows. */
+  readonly state: 'firing' | 'resolved' | 'test' | 'act';
   readonly severity: 'critical' | 'warning';
   readonly wakes: boolean;
   readonly cluster: string;
@@ -64,6 +65,13 @@ function pagerduty(message: Message, { secret, api }: Receiver): Calls {
     class: code,
     custom_details: { detail, next, chainIds, cosigner },
   };
+  // An alert would stay open for ever.
+  if (state === 'act' && !wakes) {
+    const { summary, source, custom_details } = payload;
+    return [
+      { url: `${api}/v2/change/enqueue`, body: { routing_key: secret, payload: { summary, source, custom_details } } },
+    ];
+  }
   return [event('trigger', reminders, { payload }), ...(reminders > 0 ? [event('resolve', reminders - 1)] : [])];
 }
 
@@ -99,8 +107,8 @@ function discord(message: Message, { secret }: Receiver): Calls {
   return [{ url: url.href, body: { content: `${FENCE}\n${text}\n${FENCE}`, allowed_mentions: { parse: [] }, flags } }];
 }
 
-function headlineOf({ state, severity, cluster, cause }: Message): string {
-  const word = state === 'firing' ? severity : state;
+function headlineOf({ state, severity, wakes, cluster, cause }: Message): string {
+  const word = state === 'firing' || (state === 'act' && wakes) ? severity : state;
   return oneLine(`${word.toUpperCase()} [${cluster}] ${state === 'resolved' ? 'No longer seen: ' : ''}${cause}`);
 }
 

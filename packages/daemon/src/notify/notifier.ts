@@ -1,9 +1,11 @@
 /** All receivers of one cosigner. The caller gives it a look every few seconds, with fresh answers of the others. */
 
 import type { Receiver, Service, Unusable } from '@quorumsign/home';
+import type { ActEvent } from '@quorumsign/home/history';
 import { CHECKS } from '../checks/table.js';
 import { Channel } from './channel.js';
-import type { Origin } from './incidents.js';
+import type { Message } from './formats.js';
+import { keyOf, type Origin } from './incidents.js';
 import type { Report } from './report.js';
 import type { SenderDeps } from './sender.js';
 import { type Notice, Sightings } from './sightings.js';
@@ -87,6 +89,24 @@ export class Notifier {
       return problem === undefined ? [] : { service, problem };
     });
     return [...this.#unusable, ...failing];
+  }
+
+  /** @returns each receiver that did not get it, with the reason */
+  async announce({ id, what, by, login, reason, urgency }: ActEvent): Promise<string[]> {
+    const wakes = urgency === 'wakes';
+    const message: Message = {
+      ...{ key: keyOf(this.#origin.cluster, id), reminders: 0, state: 'act', code: 'act', chainIds: [] },
+      ...this.#origin,
+      severity: wakes ? 'critical' : 'warning',
+      wakes,
+      cause: `${by}${login && ` (${login})`} has given the command ${what}`,
+      detail: reason && `Reason: ${reason}`,
+      next: wakes ? 'If nobody of your team has done that, see docs/members.md#someone-leaves' : undefined,
+    };
+    const sent = this.#channels
+      .filter(({ receiver }) => receiver.service !== 'heartbeat')
+      .map(async (channel) => ({ service: channel.receiver.service, ...(await channel.sendNow(message)) }));
+    return (await Promise.all(sent)).flatMap(({ service, problem }) => (problem ? `${service}: ${problem}` : []));
   }
 
   async test(): Promise<TestResult[]> {

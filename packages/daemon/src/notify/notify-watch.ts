@@ -3,6 +3,7 @@
 import type { Clock, Logger } from '@quorumsign/base';
 import { refused } from '@quorumsign/base';
 import { type Config, readReceivers, receiverEntries } from '@quorumsign/home';
+import type { ActEvent } from '@quorumsign/home/history';
 import type { AddressBook } from '@quorumsign/net/dial';
 import type { Inside } from '../checks/running/facts.js';
 import type { Heard } from '../peer-questions/others.js';
@@ -98,6 +99,13 @@ export class NotifyWatch {
         unheard: peers.flatMap(({ name }) => (answers.some((each) => each.name === name && each.status) ? [] : name)),
       })
       .catch((error: unknown) => this.#failed(error));
+  }
+
+  /** Never rejects. @returns each receiver that did not get the message, with the reason */
+  async announce(act: ActEvent): Promise<string[]> {
+    if (act.urgency === 'silent') return [];
+    if (this.#readMs === Number.NEGATIVE_INFINITY) await this.#read();
+    return await this.#notifier.announce(act);
   }
 
   /** @throws Problem `REFUSED` */

@@ -41,7 +41,7 @@ export interface Heard extends Other {
 }
 
 /** A question has one of these keys, which is its kind. */
-const KINDS = ['status', 'history', 'block', 'nextKeys'] as const;
+const KINDS = ['status', 'history', 'block', 'nextKeys', 'act'] as const;
 
 /** Undefined: the question is malformed, or nothing here answers its kind. */
 type Answer = Promise<Uint8Array> | Uint8Array | undefined;
@@ -54,6 +54,7 @@ interface Answerers {
   readonly now: () => Date;
   readonly block?: (question: Height) => Promise<BlockReport>;
   readonly nextKeys?: (question: Uint8Array) => Answer;
+  readonly act?: (question: unknown) => Answer;
 }
 
 /**
@@ -75,6 +76,7 @@ export async function answerOther(question: Uint8Array, own: Answerers): Promise
     history: () => answerQuestion(own.history, asked),
     block: () => own.block?.(blockQuestionSchema.parse(asked).block).then(encodeMessage),
     nextKeys: () => own.nextKeys?.(question),
+    act: () => own.act?.(asked),
   };
   const kind = KINDS.find((each) => typeof asked === 'object' && asked !== null && each in asked);
   const answer = kind && routes[kind]();

@@ -4,6 +4,7 @@
  */
 
 import { systemClock } from '@quorumsign/base';
+import type { Acts } from '../acts/acts.js';
 import { refreshWaitsFor } from '../backup/refresh-waits.js';
 import type { OpenWatch } from '../chain-watch/open-watch.js';
 import type { CosignerDeps } from '../cosigner/cosigner-interface.js';
@@ -13,6 +14,7 @@ import type { Evidence } from '../readings/evidence.js';
 import type { Reporting, Reports } from '../status/reports.js';
 
 interface Answering extends Pick<Reporting, 'cosigner' | 'rotation' | 'notify' | 'now'> {
+  readonly acts: Acts;
   readonly watch: OpenWatch;
   readonly evidence: Evidence;
   readonly reports: Reports;
@@ -23,7 +25,7 @@ export class CosignerHooks {
   #connected: Answering | undefined;
 
   readonly deps: Pick<CosignerDeps, 'answer' | 'beforeNodes' | 'lookBack' | 'switchLookout' | 'refreshWaitsFor'> = {
-    answer: async (question) => answer(question, this.#parts),
+    answer: async (question, peer) => answer(question, peer, this.#parts),
     beforeNodes: () => this.#parts.evidence.lookBeforeSigning(this.#parts.cosigner.status()),
     lookBack: (chainId, height) => this.#parts.evidence.lookBack(chainId, height),
     switchLookout: {
@@ -44,7 +46,7 @@ export class CosignerHooks {
   }
 }
 
-function answer(question: Uint8Array, parts: Answering): Promise<Uint8Array> | Uint8Array {
+function answer(question: Uint8Array, peer: string, parts: Answering): Promise<Uint8Array> | Uint8Array {
   const { watch, rotation, historyDirectory: history, now } = parts;
   const { quickStatus: status } = parts.reports;
   const blockDeps = { watch, status, clock: systemClock };
@@ -55,5 +57,6 @@ function answer(question: Uint8Array, parts: Answering): Promise<Uint8Array> | U
     notify: () => parts.notify.report(),
     block: (asked) => readBlock(asked, blockDeps),
     nextKeys: (asked) => rotation.heights.answer(asked),
+    act: (asked) => parts.acts.hear(peer, asked),
   });
 }

@@ -69,6 +69,7 @@ async function serveAdmin(parts: Parts): Promise<Service['stop']> {
     others,
     rotation: parts.rotation.commands,
     testReceivers: () => parts.notify.test(),
+    recordAct: (body) => parts.acts.record(body),
     watch,
     clock: systemClock,
     now,

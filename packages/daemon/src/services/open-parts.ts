@@ -14,6 +14,7 @@ import {
   safetyMarginWarning,
 } from '@quorumsign/home';
 import type { AddressBook } from '@quorumsign/net/dial';
+import { Acts } from '../acts/acts.js';
 import { BackupWatch } from '../backup/backup-watch.js';
 import { ChainProblems } from '../chain-problems.js';
 import type { ChainWatchEvents } from '../chain-watch/chain-watch.js';
@@ -67,6 +68,7 @@ interface BaseParts extends Startup, Omit<Reporting, 'cosigner' | 'rotation' | '
 }
 
 export interface Parts extends BaseParts, Reporting {
+  readonly acts: Acts;
   readonly watch: OpenWatch;
   readonly evidence: Evidence;
   readonly reloader: Reloader;
@@ -93,7 +95,8 @@ export async function openParts(startup: Startup): Promise<Parts> {
     { home, stored: base.switches, cosigner, shares: opened.shares.files, watch, logger, history, chainIds },
     context,
   );
-  const parts = { ...base, cosigner, watch, evidence, tally, validators, rotation };
+  const acts = new Acts({ ...base, cosigner, name: config.cosigner, directory: homePaths(home).acts });
+  const parts = { ...base, acts, cosigner, watch, evidence, tally, validators, rotation };
   const reloader = reloaderOf(parts, (next) => {
     served = next.chains;
     base.requests.configure(next.chains);

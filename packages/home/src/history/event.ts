@@ -20,6 +20,25 @@ const request = {
 };
 const reason = z.string();
 
+export const ACT_TEXT_MAX = 500;
+const words = z.string().max(ACT_TEXT_MAX);
+
+/** An operator's command that changes something or joins the key, as the operator's computer describes it. */
+export const givenActSchema = z.object({
+  /** The same on all cosigners. */
+  id: z.hex().max(64),
+  what: words,
+  /** The user and the computer. */
+  by: words,
+  reason: words.optional(),
+  /** Whether the receivers get a message, and whether that wakes someone. */
+  urgency: z.enum(['silent', 'message', 'wakes']),
+  /** In a second entry: the code with which the command has failed. */
+  failure: words.optional(),
+});
+/** `login`: what the machine of the cosigner `through` knows of the caller, from sudo and sshd. */
+export const actSchema = givenActSchema.extend({ kind: z.literal('act'), login: words, through: words });
+
 const historyEventSchema = z.discriminatedUnion('kind', [
   /**
    * `signature` in base64. `key`: the validator's public key in base64, since version 0.2. `reset`:
@@ -51,6 +70,7 @@ const historyEventSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('process'), what: z.enum(['started', 'stopped', 'reloaded']), text: z.string() }),
   /** The disk did not take this many events. */
   z.object({ kind: z.literal('gap'), events: z.number().int().positive() }),
+  actSchema,
 ]);
 
 export type HistoryEvent = z.output<typeof historyEventSchema>;
@@ -72,6 +92,9 @@ export const historyEntrySchema = z.intersection(
 );
 
 export type HistoryEntry = z.output<typeof historyEntrySchema>;
+export type Act = z.output<typeof givenActSchema>;
+export type ActEvent = z.output<typeof actSchema>;
+export type ActEntry = Extract<HistoryEntry, { kind: 'act' }>;
 
 export function isRequest<Event extends HistoryEvent>(event: Event): event is Event & RequestEvent {
   return 'height' in event;

@@ -1,5 +1,18 @@
 export { refusalCode } from '../migrate/old-fields.js';
-export { type HistoryEntry, type HistoryEvent, historyEntrySchema, isRequest, type RequestEvent } from './event.js';
+export { appendAct, recentActs, verifyActs } from './acts.js';
+export {
+  ACT_TEXT_MAX,
+  type Act,
+  type ActEntry,
+  type ActEvent,
+  actSchema,
+  givenActSchema,
+  type HistoryEntry,
+  type HistoryEvent,
+  historyEntrySchema,
+  isRequest,
+  type RequestEvent,
+} from './event.js';
 export { findBefore, findHeight, type Span } from './find-height.js';
 export { lastSignedOfEach } from './last-signed.js';
 export { checkLine, type OnNewer } from './newer.js';

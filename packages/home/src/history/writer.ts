@@ -7,7 +7,7 @@
 
 import { type FileHandle, mkdir, open, rm, truncate } from 'node:fs/promises';
 import { type Clock, FORMATS, type Logger, messageOf } from '@quorumsign/base';
-import type { HistoryEvent } from './event.js';
+import type { HistoryEntry, HistoryEvent } from './event.js';
 import { Keeper } from './keeper.js';
 import { contentOf, hashOfLine, listSegments, PACKED, type Segment, segmentAt } from './segments.js';
 
@@ -144,7 +144,7 @@ export class HistoryWriter {
     let { next, after } = this.#end ?? { next: 1, after: '' };
     let text = '';
     for (const { at, event } of this.#waiting.slice(0, count)) {
-      const line = JSON.stringify({ n: next++, at, after, ...event, version: FORMATS.event.version });
+      const line = lineOf({ n: next++, at, after }, event);
       after = hashOfLine(line);
       text += `${line}\n`;
     }
@@ -214,8 +214,12 @@ export class HistoryWriter {
   }
 }
 
+export function lineOf(place: Pick<HistoryEntry, 'n' | 'at' | 'after'>, event: HistoryEvent): string {
+  return JSON.stringify({ ...place, ...event, version: FORMATS.event.version });
+}
+
 /** @returns where the history ends; undefined if it is empty */
-async function findEnd(directory: string): Promise<(Segment & End & { readonly bytes: number }) | undefined> {
+export async function findEnd(directory: string): Promise<(Segment & End & { readonly bytes: number }) | undefined> {
   for (const segment of (await listSegments(directory)).reverse()) {
     const { path, first } = segment;
     const content = await contentOf(segment);

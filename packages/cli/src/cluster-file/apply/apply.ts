@@ -20,7 +20,15 @@ import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from './starts.js';
 /** These touch no cosigner that runs, so all machines take them at once. */
 const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'reseal', 'start', 'backup'];
 /** No step of these kinds changes what the next one of its kind rests on. */
-const TOGETHER: readonly Step['kind'][] = [...AT_ONCE, 'backup-key', 'accept', 'settings', 'certificate', 'tokens'];
+const TOGETHER: readonly Step['kind'][] = [
+  ...AT_ONCE,
+  'backup-key',
+  'accept',
+  'settings',
+  'certificate',
+  'tokens',
+  'on-call',
+];
 /** Far above the steps and waits of the largest cluster. */
 const ROUNDS_MAX = 5000;
 
@@ -29,6 +37,7 @@ export interface PlanRequest {
   readonly only?: readonly string[] | undefined;
   readonly renew?: readonly string[] | undefined;
   readonly renewCertificates?: boolean | undefined;
+  readonly goBack?: boolean | undefined;
 }
 
 export interface ApplyRequest extends PlanRequest {
@@ -110,7 +119,7 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
 
 async function begin(
   context: ClusterContext,
-  { file, only, renew, renewCertificates, keyring }: PlanRequest & Pick<ApplyRequest, 'keyring'>,
+  { file, only, renew, renewCertificates, goBack, keyring }: PlanRequest & Pick<ApplyRequest, 'keyring'>,
 ): Promise<{ session: Session; relays: Relays; look(): Promise<void>; planNow(isLocked: boolean): Plan }> {
   const wanted = await withAddresses(context, await withTokens(await loadFile(file)));
   const relayNames = wanted.relays?.map(({ name }) => name);
@@ -125,7 +134,15 @@ async function begin(
   const planNow = (isLocked: boolean): Plan =>
     planWithRelays(
       { wanted: session.wanted, observed: session.observed, relays: relays.observed },
-      { only, renew, certificates, isLocked, leavesKeys: keyring !== undefined, nowMs: context.now().getTime() },
+      {
+        only,
+        renew,
+        goBack,
+        certificates,
+        isLocked,
+        leavesKeys: keyring !== undefined,
+        nowMs: context.now().getTime(),
+      },
     );
   return { session, relays, look, planNow };
 }

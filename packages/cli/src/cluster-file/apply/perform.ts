@@ -10,12 +10,13 @@ import { writePrivateFile } from '@quorumsign/home/keystore';
 import { z } from 'zod';
 import { releaseOf } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
+import { revisionsOf } from '../plan/edits.js';
 import { isSame } from '../plan/settings.js';
 import type { Step } from '../plan/types.js';
 import { fetchBackup } from './backups.js';
 import { admit, approve, deal, settingsText } from './deliveries.js';
 import { issueCertificate, makeBackupKey, sealKeys } from './offline.js';
-import { makeSecret, trySecret } from './secret.js';
+import { makeSecret, replaceSecret, trySecret } from './secret.js';
 import type { Session } from './session.js';
 import { activate } from './starts.js';
 
@@ -24,6 +25,21 @@ export const UPLOAD_MS_MAX = 8 * 60_000;
 
 /** @throws Problem, Problem `key`, `certificate`, `machine` */
 export async function perform(session: Session, step: Step): Promise<void> {
+  await take(session, step);
+  const { name, edits = [] } = step;
+  const { context, run, observed } = session;
+  if (edits.length === 0 || session.seen(name)?.revisions === undefined) return;
+  const revision = {
+    number: (revisionsOf(observed.seen)[0]?.number ?? 0) + 1,
+    at: context.now().toISOString(),
+    by: context.act?.by ?? run,
+    left: edits.flatMap(({ left }) => left ?? []),
+    set: edits.flatMap(({ set }) => set ?? []),
+  };
+  await session.host(name).change({ do: 'revision', run, revision });
+}
+
+async function take(session: Session, step: Step): Promise<void> {
   const { run, wanted } = session;
   const host = (): Host => session.host(step.name);
   switch (step.kind) {
@@ -31,6 +47,8 @@ export async function perform(session: Session, step: Step): Promise<void> {
       return await install(session, host());
     case 'secret':
       return await makeSecret(session, host());
+    case 'new-secret':
+      return await replaceSecret(session, host());
     case 'reseal':
       return void (await host().script('reseal', []));
     case 'backup-key':
@@ -57,6 +75,8 @@ export async function perform(session: Session, step: Step): Promise<void> {
     }
     case 'tokens':
       return await carryTokens(session, step);
+    case 'on-call':
+      return void (await host().script('on-call', [], { stdin: step.lines.map((line) => `${line}\n`).join('') }));
     case 'certificate':
       return await host().change({ do: 'certificate', run, ...(await issueCertificate(session, step.name)) });
     case 'generate': {

@@ -43,3 +43,8 @@ export async function trySecret(host: Host, command?: string[]): Promise<void> {
 async function asService(host: Host, request: PartRequest): Promise<void> {
   await host.script('as-service', [host.program], { stdin: JSON.stringify(request) });
 }
+
+/** Gives a home a new secret, also if the old one is lost. */
+export function replaceSecret(_session: Session, _host: Host): Promise<void> {
+  throw new Error('expected no such step');
+}

@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import { errnoOf, refused } from '@quorumsign/base';
 import { LEASE_MS } from '@quorumsign/daemon/apply';
+import { onCallOnly } from '../../channel/on-call.js';
 import type { ClusterContext } from '../context.js';
 import { type LocalReads, withLocalFiles } from '../file/load.js';
 import { serviceOf, type Wanted } from '../file/schema.js';
@@ -24,6 +25,8 @@ export class Session {
   mayBeStale = false;
   /** Each look checks the machines too. With a TPM, that takes a moment. */
   readsFitness = false;
+  /** The command needs no more than a key of `onCall` may do. */
+  isForOnCall = false;
   /** As in `LookOptions`. */
   patienceMs: number | undefined;
   /** What each home had before this run wrote its settings. A stopped cosigner cannot say what it ran with. */
@@ -61,6 +64,7 @@ export class Session {
     this.observed = await observe(hosts, this.wanted, this);
     this.mayBeStale = this.observed.away.length > 0;
     this.observed.away.push(...away);
+    if (!this.isForOnCall && this.observed.seen.some(({ isOnCall }) => isOnCall)) throw onCallOnly();
   }
 
   /** The next look asks the machines again that were only late. */

@@ -3,16 +3,19 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, matchesGlob, relative, resolve } from 'node:path';
 import { refused } from '@quorumsign/base';
 import { fileProblem } from '@quorumsign/home';
 import type { ClusterContext } from '../context.js';
 
 const GIT_MS_MAX = 10_000;
-/** Secrets by their usual names, wherever they are put. A store is none, but a checkout must never bring an old one back. */
+/**
+ * Secrets by their usual names, wherever they are put. A store is none, but a checkout must never bring an old one
+ * back. An archive would stay in every clone for ever.
+ */
 const ALWAYS: readonly string[] = [
   ...['priv_validator_key*', '*.key', '*key.pem*', '*.tar.age'],
-  ...['pass', '*.pass', 'shares/', 'store/'],
+  ...['pass', '*.pass', 'shares/', 'store/', 'quorumsign-*.tar.gz'],
 ];
 
 /**
@@ -36,17 +39,27 @@ export async function ignoreSecrets(
   let lines: string[] = [];
   try {
     lines = (existsSync(target) ? await readFile(target, 'utf8') : '').split(/\r?\n/);
-    const missing = [...new Set([...ALWAYS, ...patterns, ...inside])].filter((line) => !lines.includes(line));
+    const missing = [...new Set([...ALWAYS, ...patterns, ...inside])].filter((line) => !isCovered(line, lines));
     if (missing.length === 0) return;
     await appendFile(target, `${lines.at(-1) === '' ? '' : '\n'}${missing.join('\n')}\n`);
-    tell(`Added keys and backups to ${target}. If you use Git, commit that file too`);
+    tell(`Added keys, backups and archives to ${target}. If you use Git, commit that file too`);
   } catch (error) {
-    const exposed = [...patterns, ...inside].filter((line) => !lines.includes(line));
+    const exposed = [...patterns, ...inside].filter((line) => !isCovered(line, lines));
     if (exposed.length > 0 && isInGit(resolve(dirname(file))))
       throw refused(
         `${target} cannot be written (${fileProblem(error)}), so Git would take keys or backups. Make it writable, or add these lines: ${exposed.join(' ')}`,
       );
   }
+}
+
+/** A line that changes nothing would make a colleague's `git pull` fail. After a `!`, only the line itself is sure. */
+function isCovered(line: string, lines: readonly string[]): boolean {
+  if (lines.includes(line)) return true;
+  if (!line.startsWith('/') || lines.some((each) => each.startsWith('!'))) return false;
+  const parts = line.split('/');
+  const paths = parts.map((_part, at) => parts.slice(0, at + 1).join('/')).slice(1);
+  const hasDirectory = paths.some((path) => lines.includes(path) || (path !== line && lines.includes(`${path}/`)));
+  return hasDirectory || ALWAYS.some((name) => lines.includes(name) && matchesGlob(basename(line), name));
 }
 
 /** No line of `.gitignore` holds back a file that Git has already. @throws Problem `REFUSED` */

@@ -17,15 +17,9 @@ import {
 } from '@quorumsign/home';
 import { z } from 'zod';
 import { entryProblems } from '../relays/plan/entry.js';
+import { relay } from '../relays/schema.js';
+import { ARCHIVE, argument, destination, release, sudo } from './login.js';
 
-/** The name that `npm run release` gives an archive. */
-export const ARCHIVE: RegExp = /(?:^|\/)(quorumsign-(\d+\.\d+\.\d+)-linux-(?:x64|arm64))\.tar\.gz$/;
-
-/** ssh and kubectl would read a dash at the beginning as an option. */
-const argument = z
-  .string()
-  .regex(/^[^-\p{C}]\P{C}{0,1000}$/u, 'give a text without control characters or a dash in front');
-const release = argument.regex(ARCHIVE, 'give the path of an archive, named as in a release');
 const { shape } = configSchema;
 
 const settings = configSchema
@@ -47,16 +41,13 @@ const chain = shape.chains.element.omit({ floor: true, standBy: true, nextKey: t
 const cosigner = z.strictObject({
   name: cosignerName.describe('A name that no former member has had'),
   address: peerAddress.describe('Where the other cosigners dial this one'),
-  ssh: argument
-    .regex(/^[\w.@:/%[\]-]+$/, 'give a destination of ssh, such as root@10.0.1.5')
-    .optional()
-    .describe('The login to its machine, such as root@10.0.1.5'),
+  ssh: destination.optional().describe('The login to its machine, such as root@10.0.1.5'),
   kubectl: z
     .strictObject({ namespace: argument, context: argument.optional() })
     .optional()
     .describe('In place of ssh: the namespace and context of its pod'),
   local: z.literal(true).optional().describe('In place of ssh: it is on this computer'),
-  sudo: z.boolean().optional().describe('The login is not root, and may use sudo without a password'),
+  sudo,
   home: argument
     .optional()
     .describe('An existing home that you start yourself. Log in as its owner, with the command in the PATH'),
@@ -69,20 +60,18 @@ const cosigner = z.strictObject({
     .describe('Its own parts of entries: { ID: { nodes: […] } }'),
 });
 
-const relay = cosigner.pick({ sudo: true, release: true }).extend({
-  name: cosignerName.describe('Its name in plans and for --only'),
-  ssh: cosigner.shape.ssh.unwrap().describe("The login to the node's machine, which has one relay"),
-  http: argument.optional().describe('Where it serves its health and metrics, without authentication'),
-  chains: z.array(
-    z.strictObject({
-      chainId: chainIdText.describe('A relay serves one node of each chain'),
-      address: peerAddress.describe('Where the cosigners dial the relay'),
-      listen: argument
-        .optional()
-        .describe('Where it listens; default the port of address on every interface, unless address is loopback'),
-      node: argument.describe("The node's priv_validator_laddr, such as tcp://127.0.0.1:26669"),
-    }),
-  ),
+const person = z.strictObject({
+  name: z
+    .string()
+    .regex(/^\w[\w.-]{0,63}$/, 'give a name of letters, digits, dots and dashes')
+    .describe('The name in the history'),
+  key: z
+    .string()
+    .regex(
+      /^\s*(?:ssh|ecdsa|sk)-[\w.@-]+[ \t]+AAAA[\w+/]{40,}=*(?:[ \t].*)?\s*$/,
+      'give the one line of a public ssh key, which begins like ssh-ed25519 AAAA',
+    )
+    .describe('The public ssh key'),
 });
 
 const fields = z.strictObject({
@@ -103,6 +92,7 @@ const fields = z.strictObject({
   settings: settings.optional(),
   notify: shape.notify.describe('Where incidents are sent. Its files are on this computer, and apply copies them'),
   relays: z.array(relay).optional().describe("Each runs on a node's machine"),
+  onCall: z.array(person).max(100).optional().describe('The ssh keys that may only look and pause'),
   remove: z
     .strictObject({
       cosigners: z.array(cosignerName).optional(),
@@ -119,6 +109,8 @@ export const clusterSchema = fields.superRefine((file, context) => {
   };
   add(['threshold'], thresholdProblem(file.threshold, file.cosigners.length));
   if (file.notify && file.settings?.notify) add(['settings', 'notify'], 'the file has notify twice. Take this one out');
+  const bodies = file.onCall?.map(({ key }) => key.trim().split(/\s+/)[1]) ?? [];
+  if (new Set(bodies).size < bodies.length) add(['onCall'], 'two entries have the same key');
   const ids = file.chains.map(({ chainId }) => chainId);
   const leaving = leavers(file);
   const seen = new Set<string>();

@@ -2,6 +2,7 @@
 
 import { Problem } from '@quorumsign/base';
 import type { PartRequest } from '@quorumsign/daemon/apply';
+import type { Act } from '@quorumsign/home/history';
 import { z } from 'zod';
 import { outlastsCaller, parseJson, type Reply, type Request } from '../../channel/messages.js';
 import type { Operation } from '../../command-table/table.js';
@@ -32,20 +33,24 @@ export class Host {
   /** The wanted release answers as soon as it is unpacked. */
   program: string;
   readonly #machine: Machine;
+  readonly #act: Act | undefined;
   #channel: { readonly program: string; readonly opened: Promise<Channel> } | undefined;
   #holdsInputBack = false;
 
-  constructor(entry: CosignerEntry, machine: Machine) {
+  constructor(entry: CosignerEntry, machine: Machine, act?: Act) {
     this.entry = entry;
+    this.#act = act;
     this.name = entry.name;
     this.home = entry.home ?? SERVICE_HOME;
     this.program = serviceOf(entry) === 'systemd' ? PROGRAM : 'quorumsign';
     this.#machine = machine;
   }
 
-  command(args: readonly string[]): string[] {
+  /** @param act - for a request that comes as a command. A pod has no `env`, so it describes that command itself */
+  command(args: readonly string[], act?: Act): string[] {
     const user = serviceOf(this.entry) === 'systemd' ? ['runuser', '-u', SERVICE, '--'] : [];
-    return this.behindLogin([...user, this.program, `--home=${this.home}`, ...args]);
+    const env = act && !this.entry.kubectl ? ['env', `QUORUMSIGN_ACT=${JSON.stringify(act)}`] : [];
+    return this.behindLogin([...user, ...env, this.program, `--home=${this.home}`, ...args]);
   }
 
   /** For a program whose output is read. A pod has no login, and no shell. */
@@ -76,7 +81,8 @@ export class Host {
   }
 
   /** Never rejects. */
-  async call(request: Request, given: Partial<CallOptions> = {}): Promise<Asked> {
+  async call(asked: Request, given: Partial<CallOptions> = {}): Promise<Asked> {
+    const request = { ...asked, act: this.#act };
     const options = { timeoutMs: COMMAND_MS_MAX, ...given };
     if (this.#holdsInputBack) return await this.#asCommand(request, options);
     const wasOpen = this.#channel?.program === this.program;
@@ -112,7 +118,7 @@ export class Host {
 
   async #asCommand(request: Request, options: CallOptions): Promise<Asked> {
     const { args, stdin } = commandOf(request, options.givenMs);
-    const reply = replyOf(await this.run(this.command(args), { ...options, stdin }), options.onSays);
+    const reply = replyOf(await this.run(this.command(args, request.act), { ...options, stdin }), options.onSays);
     return reply.code === NO_ANSWER ? { ...reply, fate: 'MAY STILL RUN there' } : reply;
   }
 

@@ -7,6 +7,11 @@
 import { CREDENTIAL_STATE, SECRET_SCRIPTS } from './secret-scripts.js';
 import { PROGRAM, SERVICE, SERVICE_HOME, UNIT } from './service.js';
 
+/** Each line of `onCall` in `authorized_keys` ends with this, and a name. */
+export const ON_CALL_MARK = 'quorumsign-on-call:';
+/** The file of the login, behind any link. */
+const AUTHORIZED_KEYS = `keys=$(readlink -m "$(getent passwd "\${SUDO_USER:-root}" | cut -d: -f6)/.ssh/authorized_keys")`;
+
 export const SCRIPTS = {
   /**
    * $1 names the wanted release. With $2 it reads the machine's fitness too, and $3 is a program that it
@@ -22,6 +27,8 @@ export const SCRIPTS = {
       "$(is runuser -u ${SERVICE} -- test -w ${SERVICE_HOME})" \\
       "$(is test -e ${SERVICE_HOME}/store -o -e ${SERVICE_HOME}/shares)"
     if [ -n "$2" ]; then
+      ${AUTHORIZED_KEYS}
+      printf ',"logins":"%s"' "$(base64 -w0 "$keys" 2>/dev/null)"
       systemd=0
       [ ! -d /run/systemd/system ] || systemd=$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')
       free=$(df -B1M --output=avail /opt | tr -dc 0-9)
@@ -37,6 +44,14 @@ export const SCRIPTS = {
   install: installScript(SERVICE, SERVICE_HOME),
 
   ...SECRET_SCRIPTS,
+
+  /** The input has all lines of `onCall`. Every other line stays, and the file is never seen half written. */
+  'on-call': `${AUTHORIZED_KEYS}
+    [ -f "$keys" ] || { echo "There is no $keys, so this sshd may not read it. Nothing was changed" >&2; exit 1; }
+    cp -a "$keys" "$keys.quorumsign"
+    { awk '!/ ${ON_CALL_MARK}[^ ]+$/' "$keys"; cat; } >"$keys.quorumsign"
+    sync "$keys.quorumsign"
+    mv "$keys.quorumsign" "$keys"`,
 
   /**
    * $1 is start or restart. $2 names the release, and $3 is the Unix time at which it is too late; both

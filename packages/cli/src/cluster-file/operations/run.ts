@@ -11,6 +11,7 @@ import { LATE } from '../observe.js';
 import { identityProblems } from '../plan/refusals.js';
 import { recover } from '../recover/recover.js';
 import { offlineFindings, withCredential } from './doctor.js';
+import { history } from './history.js';
 import { pause, resume } from './holds.js';
 import { generateKey, makeNextKey, refresh, removeKey } from './keys.js';
 import { type Answer, best, type OperationRequest, readOn, runOn } from './request.js';
@@ -29,6 +30,7 @@ type Runner<Name extends OperationName = OperationName> = (
 /** The operations that do more than ask one machine, or all. Their rows say `where: 'own'`. */
 const OWN_RUNNERS: { readonly [Name in OwnOperationName]: Runner<Name> } = {
   doctor,
+  history,
   'backup create': backUp,
   'state reset': reset,
   pause,
@@ -51,6 +53,7 @@ export async function runOperation(context: ClusterContext, request: OperationRe
     backups: looksAt.includes('backups'),
   };
   session.patienceMs = row.isUrgent && PATIENCE_MS;
+  session.isForOnCall = row.isForOnCall === true;
   await session.look();
   const { seen, away, unreadable } = session.observed;
   const problems = identityProblems(session.wanted, seen);
@@ -67,6 +70,8 @@ export async function runOperation(context: ClusterContext, request: OperationRe
     request.show(answers, Array.isArray(given));
     if (!row.outdatesBackups) return;
     if (answers.every(({ code }) => code !== 0) || answers.some(({ isInterrupted }) => isInterrupted)) return;
+    if (seen.some(({ isOnCall }) => isOnCall))
+      return context.tell('The backups do not have this yet. Ask an administrator to run quorumsign backup');
     if (row.isUrgent) context.tell('Take your next step now. Meanwhile, this fetches new backups');
     // The command has worked, and a script must not repeat it because of a backup.
     await fetchNewBackups(session).then(
@@ -83,7 +88,12 @@ async function runWhereItBelongs(session: Session, request: OperationRequest): R
   const { where, onlyReads } = rowOf(operation);
   const on = (name: string): Promise<Answer> => (onlyReads ? readOn : runOn)(session, name, operation, { output });
   if (where === 'own') return await (OWN_RUNNERS[operation.do as OwnOperationName] as Runner)(session, request);
-  if (where === 'each') return await Promise.all(session.hosts.map(({ name }) => on(name)));
+  if (where === 'each') {
+    const names = session.hosts.map(({ name }) => name);
+    // The first machine tells the others of the act, so that the receivers get one message.
+    const first = onlyReads ? [] : await Promise.all(names.splice(0, 1).map(on));
+    return first[0]?.isInterrupted ? first : [...first, ...(await Promise.all(names.map(on)))];
+  }
   const leader = session.observed.seen.find(({ status }) => status?.role === 'leader');
   return await on(where === 'leader' && leader ? leader.name : best(session));
 }

@@ -225,8 +225,8 @@ function* problems(draft: Draft, difference: Difference, newcomers: readonly See
     yield `The cluster has the member ${name}, and the file does not. Is the file old? Add it, or name it in replaces or remove.cosigners`;
   for (const name of add.filter((each) => seen.some(({ formerMembers }) => formerMembers.includes(each))))
     yield `${name} is a former member. Is the file old? A machine that comes back needs a new name`;
-  if (wanted.threshold < from.threshold && remove.length === 0)
-    yield `The cluster's threshold is ${from.threshold}, and the file's is lower. Is the file old? To lower it, see ${BY_HAND}`;
+  if (wanted.threshold < from.threshold && remove.length === 0 && !draft.options.goBack)
+    yield `The cluster's threshold is ${from.threshold}, and the file's is lower. Is the file old? To lower it on purpose, add --go-back`;
   if (wanted.threshold > from.threshold && wanted.threshold === wanted.cosigners.length)
     yield `With the threshold ${wanted.threshold}, one machine that fails stops all signing. If you mean that, see ${BY_HAND}`;
   if (from.members.length - remove.length - renew.length < from.threshold)

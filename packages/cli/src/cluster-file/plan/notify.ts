@@ -3,6 +3,7 @@
 import { tokenPath } from '@quorumsign/daemon/apply';
 import { receiverEntries, SERVICES, type Service } from '@quorumsign/home';
 import { serviceOf } from '../file/schema.js';
+import { digestOf } from './edits.js';
 import { differences, notifyFor } from './settings.js';
 import { type Draft, isPlanned, type Seen } from './types.js';
 
@@ -35,7 +36,13 @@ export function planNotify(draft: Draft, machine: Seen): void {
   const text = Object.entries({ copy: write.filter((service) => !(service in tokens)), replace, delete: remove })
     .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} the secret of notify for ${list.join(', ')}`))
     .join('\n');
-  if (text !== '') steps.push({ kind: 'tokens', name, text, write, remove });
+  const edits = [...write, ...remove].map((service) => {
+    const given = wanted.tokens?.find((each) => each.service === service);
+    const after = write.includes(service) && given && 'digest' in given ? given.digest : undefined;
+    const [left, set] = [tokens[service], after].map((digest) => digest && digestOf(service, digest));
+    return { text: `The secret of notify for ${service} on this computer`, left, set };
+  });
+  if (text !== '') steps.push({ kind: 'tokens', name, text, write, remove, edits });
 }
 
 /** A clone of the repository has no such files, and must be able to do everything else. */

@@ -8,6 +8,7 @@
 import { restartRank } from '@quorumsign/daemon/status';
 import { safetyMarginWarning } from '@quorumsign/home';
 import { serviceOf, type Wanted } from '../file/schema.js';
+import { lastApplyOf, refuseGoingBack } from './edits.js';
 import { newChainProblems } from './endpoints.js';
 import { fitnessProblems, isLost, planCredential } from './fitness.js';
 import { acceptHome, awaitsFirstHome, lacksBackupKey, planNewCluster, planPin, startStep } from './homes.js';
@@ -15,6 +16,7 @@ import { acceptShares, keysThen, planDelivered, planGenerated, planKeys, planOth
 import { planMembers } from './members.js';
 import { planNotify } from './notify.js';
 import { GIVE_PASSPHRASE, planMissingKeys, planSeal } from './offline.js';
+import { planOnCall } from './on-call.js';
 import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
@@ -58,11 +60,20 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
   };
   if (refusals.length === 0 && seen.length > 0) planSteps(draft);
   planSeal(draft);
+  refuseGoingBack(draft);
+  const lastApply = lastApplyOf(seen);
   // A misplaced key may be what a refusal misses.
   if (refusals.length > 0)
-    return { steps: [], refusals: [...new Set(refusals)], away, later: [], notes: [...(wanted.misplaced ?? [])] };
+    return {
+      steps: [],
+      refusals: [...new Set(refusals)],
+      away,
+      later: [],
+      notes: [...(wanted.misplaced ?? [])],
+      lastApply,
+    };
   const { steps, later, notes, otherKeys } = draft;
-  return { steps, refusals, away, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys };
+  return { steps, refusals, away, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys, lastApply };
 }
 
 function planSteps(draft: Draft): void {
@@ -88,6 +99,7 @@ function planSteps(draft: Draft): void {
     notes.push(...[safetyMarginWarning(wanted.threshold, seen.length) ?? []].flat());
   }
   for (const machine of seen) planNotify(draft, machine);
+  for (const machine of seen) planOnCall(draft, machine);
   planGenerated(draft);
   planOtherKeys(draft);
   for (const machine of seen) planStillSigned(draft, machine);

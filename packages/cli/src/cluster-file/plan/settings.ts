@@ -7,8 +7,9 @@ import { tokenPath } from '@quorumsign/daemon/apply';
 import { configSchema, peerListenOf, withReceiverFiles } from '@quorumsign/home';
 import type { CosignerEntry, Described, Settings } from '../file/schema.js';
 import { withRelays } from '../relays/plan/nodes.js';
+import { digestOf, editsOf } from './edits.js';
 import { endpointsFor, givenEndpoints } from './endpoints.js';
-import type { Epoch } from './types.js';
+import type { Edit, Epoch } from './types.js';
 
 /** @param keyed - the chains of which the home has a key share by then. A chain without any key is left out */
 export function settingsFor(
@@ -89,7 +90,7 @@ export function firstSettings(
 export interface Differences {
   readonly added: string[];
   readonly removed: string[];
-  /** The names of settings. Their values may be secret. */
+  /** The names of settings. */
   readonly changed: string[];
 }
 
@@ -113,6 +114,22 @@ export function differences(before: Settings, after: Settings): Differences {
       ...[...next].flatMap(([id, chain]) => differingKeys(old.get(id) ?? chain, chain).map((key) => `${key} of ${id}`)),
     ],
   };
+}
+
+/** The values behind {@link differences}. A chain may always go, but one that was removed does not simply come back. */
+export function settingEdits(before: Settings, after: Settings): Edit[] {
+  const { added, removed, changed } = differences(before, after);
+  const entryOf = ({ chains }: Settings, id: string): object => chains.find(({ chainId }) => chainId === id) ?? {};
+  const edits = changed.flatMap((setting) => {
+    const [, key = setting, of, id] = /^(\w+)( of (.+))$/s.exec(setting) ?? [];
+    const [old, next] = [before, after].map((each) => Reflect.get(id ? entryOf(each, id) : each, key));
+    return editsOf(key, old, next, of);
+  });
+  return [
+    ...added.map((id) => ({ text: `add ${id}`, set: digestOf('chain', id) })),
+    ...removed.map((id) => ({ text: `remove ${id}`, left: digestOf('chain', id) })),
+    ...edits.map((edit) => ({ ...edit, text: `change ${edit.text}` })),
+  ];
 }
 
 /** The addresses of nodes that a remaining chain loses. They are no secret: the status shows them too. */

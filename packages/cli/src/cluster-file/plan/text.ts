@@ -19,6 +19,7 @@ export function planText(plan: Plan): string {
   const isAsWanted = plan.steps.length === 0 && isComplete(plan) && !plan.otherKeys?.length;
   return [
     ...(isAsWanted ? ['The cluster is as the file says.'] : []),
+    ...(plan.lastApply && steps.length + plan.refusals.length > 0 ? [`Last applied by ${plan.lastApply}`] : []),
     ...(waitsFor === undefined ? [] : [`First wait for ${waitsFor}.`]),
     ...steps.map((step) => stepText(step, width)),
     ...plan.away.map(({ name, reason }) => `AWAY: ${name} (${reason}). A later run catches it up`),

@@ -41,6 +41,8 @@ export interface Seen extends HomeReport {
     readonly seconds: number;
     readonly has: Readonly<Record<'release' | 'user' | 'files', boolean>>;
     readonly fitness?: Fitness | undefined;
+    /** The `authorized_keys` of the login, in base64. */
+    readonly logins?: string | undefined;
   };
   readonly settings?: Settings | undefined;
   /** The settings in `loaded`. */
@@ -71,7 +73,18 @@ export interface MemberChange {
 }
 
 export type Action =
-  | { readonly kind: 'install' | 'secret' | 'reseal' | 'backup-key' | 'seal' | 'accept' | 'pin' | 'start' }
+  | {
+      readonly kind:
+        | 'install'
+        | 'secret'
+        | 'new-secret'
+        | 'reseal'
+        | 'backup-key'
+        | 'seal'
+        | 'accept'
+        | 'pin'
+        | 'start';
+    }
   /** From `stopBySeconds` on, the machine refuses. It is missing for a run that needs no turn. */
   | { readonly kind: 'restart'; readonly stopBySeconds?: number | undefined }
   | { readonly kind: 'certificate' | 'withdraw' | 'backup' | 'wait' }
@@ -79,16 +92,25 @@ export type Action =
   | { readonly kind: 'deal'; readonly epoch: Epoch; readonly chainIds: string[]; readonly homes?: Settings[] }
   | { readonly kind: 'settings'; readonly settings: Settings; readonly needs: 'reload' | 'restart' }
   | { readonly kind: 'tokens'; readonly write: readonly Service[]; readonly remove: readonly Service[] }
+  | { readonly kind: 'on-call'; readonly lines: readonly string[] }
   | { readonly kind: 'generate'; readonly chainId: string }
   | { readonly kind: 'admit'; readonly change: MemberChange; readonly settings: Settings }
   | { readonly kind: 'approve'; readonly change: MemberChange }
   | { readonly kind: 'relay-install' }
   | { readonly kind: 'relay-settings' | 'relay-start'; readonly config: RelayConfig };
 
+/** `left` and `set` are the digests of a value before and after. One that may always come back has none. */
+export interface Edit {
+  readonly text: string;
+  readonly left?: string | undefined;
+  readonly set?: string | undefined;
+}
+
 export type Step = Action & {
   /** The cosigner or relay; empty for a step on this computer. */
   readonly name: string;
   readonly text: string;
+  readonly edits?: readonly Edit[];
   /** What is missing at this moment. The runner waits for it, and does not take the step. */
   readonly waitsFor?: string | undefined;
   /** The runner waits so much longer for this step. */
@@ -111,6 +133,8 @@ export interface Plan {
   readonly notes: string[];
   /** The chains whose keyFile has another key than the cluster. */
   readonly otherKeys?: string[];
+  /** Who, when and why. */
+  readonly lastApply?: string | undefined;
 }
 
 export interface PlanOptions {
@@ -122,6 +146,8 @@ export interface PlanOptions {
   readonly leavesKeys?: boolean | undefined;
   /** These certificates are renewed, however long they still last. */
   readonly certificates?: readonly string[] | undefined;
+  /** Values that the cluster has left behind may come back. */
+  readonly goBack?: boolean | undefined;
   /** The members that may get a new home under their old name. */
   readonly renew?: readonly string[] | undefined;
 }

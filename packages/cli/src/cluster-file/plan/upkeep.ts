@@ -3,18 +3,19 @@
 import { NEED_A_RESTART, withoutRestart } from '@quorumsign/daemon/apply';
 import { mayStop } from '@quorumsign/daemon/status';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
-import { releaseOf, type Settings, serviceOf } from '../file/schema.js';
+import { type CosignerEntry, releaseOf, type Settings, serviceOf, type Wanted } from '../file/schema.js';
 import { keptNotes, unwatched } from './endpoints.js';
 import { isLost } from './fitness.js';
 import { lacksBackupKey } from './homes.js';
 import { GIVE_PASSPHRASE } from './offline.js';
 import { awaitedEpoch, statusesOf, statusOf, stopBySeconds, TURN_SECONDS } from './quorum.js';
-import { differences, droppedNodes, settingsFor } from './settings.js';
+import { differences, droppedNodes, settingEdits, settingsFor } from './settings.js';
 import type { Draft, Seen } from './types.js';
 import { isPlanned } from './types.js';
 
 /** A month before the cosigner begins to warn. */
 const RENEW_MS = 60 * 86_400_000;
+const USE_BACKUP_KEY = 'use its backup key';
 const STOP = 'STOP SIGNING, and keep the key shares of';
 const STOP_WATCHING = 'STOP WATCHING for a second signer of';
 
@@ -100,7 +101,8 @@ export function planSettings(draft: Draft, machine: Seen, keyed: readonly string
   const now = isHeldBack ? withoutRestart(settings, present) : settings;
   const text = changeText(draft, machine, now) || (needsReload(machine) ? 'reload its settings' : '');
   const needs = machine.needs === 'restart' || needsRestart(running, now) ? 'restart' : 'reload';
-  if (text !== '') draft.steps.splice(at, 0, { kind: 'settings', name, text, settings: now, needs });
+  const edits = settingEdits(present, now);
+  if (text !== '') draft.steps.splice(at, 0, { kind: 'settings', name, text, settings: now, needs, edits });
   for (const { chainId, address } of droppedNodes(present, now))
     draft.notes.push(`This drops ${address} from the nodes of ${chainId}. If that is in use, put it into the file`);
   draft.notes.push(...keptNotes(draft.wanted, entry, present));
@@ -113,18 +115,29 @@ function needsRestart(running: Settings, settings: Settings): boolean {
 /** What changes on the disk, and what changes in the cosigner by the reload. */
 function changeText(draft: Draft, machine: Seen, settings: Settings): string {
   const { settings: present = settings, running = present } = machine;
-  const both = [differences(present, settings), differences(running, withoutRestart(settings, running))];
-  return Object.entries({
+  const pairs: [Settings, Settings][] = [
+    [present, settings],
+    [running, withoutRestart(settings, running)],
+  ];
+  const both = pairs.map((pair) => differences(...pair));
+  const lists = Object.entries({
     add: both.flatMap(({ added }) => added),
     [STOP]: both.flatMap(({ removed }) => removed),
     [STOP_WATCHING]: [present, running].flatMap((each) => unwatched(each, settings)),
-    change: [
-      ...both.flatMap(({ changed }) => changed),
-      ...(isPlanned(draft, machine.name, 'backup-key') ? ['keys'] : []),
-    ].sort(),
-  })
-    .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${[...new Set(list)].join(', ')}`))
-    .join('\n');
+  }).flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${[...new Set(list)].join(', ')}`));
+  // The key may not be made yet, and the plan must read the same afterwards.
+  const isMade = (text: string): boolean =>
+    text.startsWith('change keys.backup: not set') && !namesBackupKeys(draft.wanted, machine.entry);
+  const changes = pairs
+    .flatMap((pair) => settingEdits(...pair))
+    .flatMap(({ text }) => (text.startsWith('change ') ? text : []))
+    .map((text) => (isMade(text) ? USE_BACKUP_KEY : text));
+  if (isPlanned(draft, machine.name, 'backup-key')) changes.push(USE_BACKUP_KEY);
+  return [...lists, ...new Set(changes.sort())].join('\n');
+}
+
+function namesBackupKeys({ settings }: Wanted, entry: CosignerEntry): boolean {
+  return Boolean((entry.settings?.keys?.backup ?? settings?.keys?.backup)?.length);
 }
 
 /** A cosigner whose upgrade waits gets no other settings, but every release can drop a chain. */
@@ -135,7 +148,14 @@ export function planRemovals({ wanted, steps, later }: Draft, { name, settings: 
   const settings = { ...present, chains };
   const removed = [...new Set([present, running ?? present].flatMap((each) => differences(each, settings).removed))];
   if (removed.length > 0 && chains.length > 0)
-    steps.push({ kind: 'settings', name, text: `${STOP} ${removed.join(', ')}`, settings, needs: 'reload' });
+    steps.push({
+      kind: 'settings',
+      name,
+      text: `${STOP} ${removed.join(', ')}`,
+      settings,
+      needs: 'reload',
+      edits: settingEdits(present, settings),
+    });
 }
 
 /** Written is not in effect. The cosigner itself says what it signs, and the operator may start another signer next. */

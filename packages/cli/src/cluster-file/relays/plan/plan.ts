@@ -33,7 +33,7 @@ export function planWithRelays(situation: Situation, options: PlanOptions): Plan
   const refusals = [
     ...new Set([...base.refusals, ...fileProblems(situation), ...memberProblems(situation, fit, base.steps)]),
   ];
-  if (refusals.length > 0) return { steps: [], refusals, away, later: [], notes: [] };
+  if (refusals.length > 0) return { steps: [], refusals, away, later: [], notes: [], lastApply: base.lastApply };
   const later = [
     ...base.later,
     ...relays.failed.flatMap(({ name, reason, isAway }) => (isAway ? [] : `${name}: ${reason}`)),

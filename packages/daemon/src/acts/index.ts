@@ -1,0 +1,1 @@
+export { recordStopped } from './record-stopped.js';

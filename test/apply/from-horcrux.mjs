@@ -1,0 +1,3 @@
+export function fromHorcrux() {
+  throw new Error('not written');
+}

@@ -1,0 +1,3 @@
+export function leaver() {
+  throw new Error('not written');
+}

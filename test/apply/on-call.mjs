@@ -1,0 +1,3 @@
+export function onCall() {
+  throw new Error('not written');
+}
