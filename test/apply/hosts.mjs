@@ -18,7 +18,8 @@ const ETC = {
   'login.defs': '',
   'pam.d/other': PERMIT,
   sudoers: 'Defaults !fqdn, secure_path=/usr/sbin:/usr/bin\nadmin ALL=(ALL) NOPASSWD: ALL\n',
-  'ssh/sshd_config': 'HostKey /etc/ssh/host\nAuthorizedKeysFile /etc/ssh/operator.pub\nPasswordAuthentication no\n',
+  'ssh/sshd_config':
+    'HostKey /etc/ssh/host\nAuthorizedKeysFile .ssh/authorized_keys /etc/ssh/operator.pub\nPasswordAuthentication no\n',
   'systemd/system/sysinit.target': '[Unit]\n',
   'systemd/system/multi-user.target': '[Unit]\nWants=ssh.service\nAllowIsolate=yes\n',
   'systemd/system/ssh.service': '[Service]\nRuntimeDirectory=sshd\nExecStart=/usr/sbin/sshd -D -e\n',

@@ -75,6 +75,8 @@ const SERVICES = {
 export class MockReceivers {
   /** By service: what it has accepted. */
   got = Object.fromEntries(Object.keys(SERVICES).map((service) => [service, []]));
+  /** The summaries of PagerDuty's change events. */
+  changes = [];
   /** The requests that broke a format or a limit. */
   complaints = [];
   /** By service: a function that gets the response, and answers in its place. */
@@ -107,8 +109,17 @@ export class MockReceivers {
     };
   }
 
+  /** PagerDuty opens no alert for a change event. */
+  async #takeChange(request, response) {
+    const { routing_key, payload } = JSON.parse(await text(request));
+    if (routing_key !== SECRET || !(payload?.summary?.length <= 1024)) this.complaints.push('pagerduty: a bad change');
+    else this.changes.push(payload.summary);
+    response.writeHead(202).end();
+  }
+
   async #answer(request, response) {
     const { pathname } = new URL(request.url, this.url);
+    if (pathname === '/v2/change/enqueue') return await this.#takeChange(request, response);
     const service = Object.keys(SERVICES).find((each) => SERVICES[each].path === pathname);
     if (service === undefined) return void response.writeHead(404).end(`Cannot POST ${pathname}`);
     if (this.instead[service]) return void this.instead[service](response);

@@ -44,6 +44,7 @@ async function expectRefused(planned: Promise<Plan>, text: string): Promise<void
 
 beforeAll(async () => {
   lab = await Lab.create();
+  lab.goBack = true;
   key = lab.addChain('main-1');
 });
 beforeEach(() => {

@@ -1,5 +1,6 @@
 /** Gives the notifier this cosigner's findings and tokens. No message waits for a file, because the disk may hang. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock, Logger } from '@quorumsign/base';
 import { refused } from '@quorumsign/base';
 import { type Config, readReceivers, receiverEntries } from '@quorumsign/home';
@@ -14,6 +15,7 @@ import { type Report, reportSchema } from './report.js';
 
 /** The files are read this often, so a new token needs no reload. */
 const READ_MS = 15_000;
+const READ_MS_MAX = 2000;
 /** An open status page brings more looks. A claim needs this long to reach a cosigner whose answers are slow. */
 const LOOK_MS_MIN = 2000;
 
@@ -104,7 +106,8 @@ export class NotifyWatch {
   /** Never rejects. @returns each receiver that did not get the message, with the reason */
   async announce(act: ActEvent): Promise<string[]> {
     if (act.urgency === 'silent') return [];
-    if (this.#readMs === Number.NEGATIVE_INFINITY) await this.#read();
+    // The command before may have brought the tokens.
+    await Promise.race([this.#read(), sleep(READ_MS_MAX, 0, { ref: false })]);
     return await this.#notifier.announce(act);
   }
 

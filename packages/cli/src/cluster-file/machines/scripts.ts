@@ -10,7 +10,8 @@ import { PROGRAM, SERVICE, SERVICE_HOME, UNIT } from './service.js';
 /** Each line of `onCall` in `authorized_keys` ends with this, and a name. */
 export const ON_CALL_MARK = 'quorumsign-on-call:';
 /** The file of the login, behind any link. */
-const AUTHORIZED_KEYS = `keys=$(readlink -m "$(getent passwd "\${SUDO_USER:-root}" | cut -d: -f6)/.ssh/authorized_keys")`;
+const AUTHORIZED_KEYS = `login=\${SUDO_USER:-root}
+    keys=$(readlink -m "$(getent passwd "$login" | cut -d: -f6)/.ssh/authorized_keys")`;
 
 export const SCRIPTS = {
   /**
@@ -47,7 +48,10 @@ export const SCRIPTS = {
 
   /** The input has all lines of `onCall`. Every other line stays, and the file is never seen half written. */
   'on-call': `${AUTHORIZED_KEYS}
-    [ -f "$keys" ] || { echo "There is no $keys, so this sshd may not read it. Nothing was changed" >&2; exit 1; }
+    sshd -T -C "user=$login" | grep -Eq '^authorizedkeysfile.* (%h/)?.ssh/authorized_keys( |$)' ||
+      { echo "Its sshd does not read $keys, so no key of onCall would work. Add that to AuthorizedKeysFile" >&2; exit 1; }
+    [ -d "\${keys%/*}" ] || install -d -m 700 -o "$login" "\${keys%/*}"
+    [ -e "$keys" ] || install -m 600 -o "$login" /dev/null "$keys"
     cp -a "$keys" "$keys.quorumsign"
     { awk '!/ ${ON_CALL_MARK}[^ ]+$/' "$keys"; cat; } >"$keys.quorumsign"
     sync "$keys.quorumsign"
