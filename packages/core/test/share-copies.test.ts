@@ -92,6 +92,17 @@ it('all nodes of a follower get one signature, also if the leader has finished a
   expect(cluster.verifies(extensions[1], second.extensionSignature)).toBe(true);
 });
 
+it("the leader's node gets the same bytes with another signature, if a late share has made it ask a second set", async () => {
+  const { cluster } = await regions();
+  cluster.tamper = (from, _to, frame) => {
+    if (from === 'c2') frame.shareReplies = [];
+  };
+  const vote = cluster.vote({ height: 1n });
+  const [atFollower, atLeader] = ['c2', 'c1'].map((name) => cluster.ask(name, vote));
+  expect(atLeader.signature).not.toEqual(atFollower.signature);
+  expect([atFollower, atLeader].map(({ signature }) => cluster.verifies(vote, signature))).toEqual([true, true]);
+});
+
 it("a follower repeats the leader's answer, also if the leader dies before it logs that", async () => {
   const { cluster } = await regions();
   cluster.tamper = (from, _to, frame) => {
