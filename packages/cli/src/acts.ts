@@ -38,7 +38,7 @@ export function carriedAct({ environment }: CommandContext): Act | undefined {
 }
 
 export function newAct(what: string, { environment, randomBytes }: CommandContext): Act {
-  const by = `${environment.SUDO_USER ?? environment.LOGNAME ?? environment.USER ?? 'someone'}@${hostname()}`;
+  const by = `${environment.SUDO_USER ?? environment.LOGNAME ?? environment.USER ?? `uid-${process.getuid?.()}`}@${hostname()}`;
   return { id: Buffer.from(randomBytes(8)).toString('hex'), what: cut(what), by: cut(by), urgency: 'message' };
 }
 

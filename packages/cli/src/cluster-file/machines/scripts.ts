@@ -53,7 +53,7 @@ export const SCRIPTS = {
     [ -d "\${keys%/*}" ] || install -d -m 700 -o "$login" "\${keys%/*}"
     [ -e "$keys" ] || install -m 600 -o "$login" /dev/null "$keys"
     cp -a "$keys" "$keys.quorumsign"
-    { awk '!/ ${ON_CALL_MARK}[^ ]+$/' "$keys"; cat; } >"$keys.quorumsign"
+    { grep -av ' ${ON_CALL_MARK}[^ ]*$' "$keys" || [ $? = 1 ]; cat; } >"$keys.quorumsign"
     sync "$keys.quorumsign"
     mv "$keys.quorumsign" "$keys"`,
 
