@@ -7,6 +7,8 @@ import { say } from '../operator.mjs';
 const QUIET_MS = 45_000;
 /** A second cosigner would have sent the same by then. */
 const ECHO_MS = 12_000;
+/** The message of a command is no incident. */
+const ACT = /has given the command/;
 const WAIT_MS_MAX = 480_000;
 const SERVICES = ['webhook', 'pagerduty', 'telegram', 'slack', 'discord'];
 
@@ -61,8 +63,16 @@ export class Phone {
     });
   }
 
+  /** Each chat has one message of this command. */
+  hadAct(command) {
+    for (const service of SERVICES.filter((each) => each !== 'pagerduty')) {
+      const { length } = this.got[service].filter(({ text }) => ACT.test(text) && text.includes(command));
+      this.operator.expect(length === 1, `${service} has ${length} messages of ${command}`);
+    }
+  }
+
   #fresh(service) {
-    return this.got[service].slice(this.#judged[service]);
+    return this.got[service].slice(this.#judged[service]).filter(({ text }) => !ACT.test(text));
   }
 
   #judge(wanted, holds) {

@@ -89,6 +89,7 @@ async function pause({ cluster, phone }) {
   await phone.hears('firing', 'held');
   await cluster.must('alpha', 'resume', CHAIN_ID, '--yes');
   await phone.hadIncident({ code: 'held', cause: /PAUSED.*no other signer/, wakes: true });
+  for (const command of ['pause', 'resume']) phone.hadAct(`${command} ${CHAIN_ID}`);
 }
 
 async function chainUpgrade({ net, phone }) {
