@@ -92,7 +92,7 @@ async function killInTheMiddle(cluster, net) {
   });
 }
 
-/** The steps of docs/backups.md#the-passphrase-is-lost, and then a refresh. */
+/** The steps of docs/backups.md#a-new-passphrase, and then a refresh. */
 async function openBackup(cluster, chainId) {
   const key = join(cluster.directory, 'alpha-backup.key');
   age('age-keygen', '-o', key);

@@ -23,6 +23,7 @@ export { readNodeIdentity, readNodeKey } from './certs/node-identity.js';
 export { readChain, readPemText } from './certs/pem-files.js';
 export {
   type InstalledCertificate,
+  installAuthorities,
   installCertificate,
   installRenewed,
   renewInHome,

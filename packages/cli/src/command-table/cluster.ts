@@ -83,6 +83,14 @@ export const CLUSTER_ROWS = [
     act: 'message',
   }),
   command({
+    name: 'cluster replace-secrets',
+    about: 'lock out a person who leaves: new backup keys, CA, passphrases and key shares',
+    job: 'keys',
+    input: { file: FILE },
+    handler: async () => (await import('../commands/with-file/cluster.js')).clusterReplaceSecrets,
+    act: 'message',
+  }),
+  command({
     name: 'cluster part',
     about: 'take one step of cluster apply on a machine with a slow login',
     job: 'steps',

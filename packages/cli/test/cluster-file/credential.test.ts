@@ -42,10 +42,14 @@ describe.skipIf(process.platform !== 'linux')('a credential', () => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: 0o700 });
   }
-  function run(script: string, tss = 'works'): { status: number | null; stdout: string; stderr: string } {
-    const moved = script.replace(/\/(etc|run|dev(?=\/tpm))\//g, `${root}/$1/`);
+  function run(
+    script: string,
+    tss = 'works',
+    args = ['cat'],
+  ): { status: number | null; stdout: string; stderr: string } {
+    const moved = script.replace(/\/(etc|run|var|dev(?=\/tpm))\//g, `${root}/$1/`);
     const env = { PATH: `${root}/bin:/usr/bin:/bin`, TSS: tss };
-    return spawnSync('sh', ['-ec', moved, 'test', 'cat'], { env, encoding: 'utf8' });
+    return spawnSync('sh', ['-ec', moved, 'test', ...args], { env, encoding: 'utf8' });
   }
   const state = (): string => run(`${CREDENTIAL_STATE}; credential`).stdout.trim();
   const opened = (): string => run(`systemd-creds decrypt /${CREDENTIAL} -`).stdout;
@@ -70,6 +74,28 @@ describe.skipIf(process.platform !== 'linux')('a credential', () => {
     put(TPM, '');
     expect(run(SECRET_SCRIPTS.reseal, tss)).toMatchObject(refusal);
     expect(readFileSync(join(root, CREDENTIAL), 'utf8')).toBe(before);
+  });
+
+  it.each([
+    ['succeeds', 'echo new >"$0"', 'new', 'stop start'],
+    ['refuses', 'false', 'old', 'stop start'],
+    ['fails halfway', 'echo new >"$0"; false', 'none', 'stop'],
+  ])('it always fits the home, or counts as lost: the change of the home key %s', (_what, change, kept, calls) => {
+    const homeKey = 'var/lib/quorumsign/shares/home.key';
+    put(homeKey, 'old');
+    const old = run(SECRET_SCRIPTS.secret).stdout;
+    const next = run(SECRET_SCRIPTS['new-secret'], 'works', [join(root, 'next.json'), 'cat']).stdout;
+    expect([opened(), next.length, next === old]).toEqual([old, 33, false]);
+    put('bin/systemctl', `#!/bin/sh\necho "$1" >>${root}/calls`);
+    const check = `[ ! -e ${join(root, CREDENTIAL)} ] || exit 9; ${change}`;
+    const { status } = run(SECRET_SCRIPTS['use-secret'], 'works', ['start', 'sh', '-c', check, join(root, homeKey)]);
+    expect([status, opened()]).toEqual([kept === 'new' ? 0 : 1, { new: next, old, none: '' }[kept]]);
+    expect(readFileSync(join(root, 'calls'), 'utf8').trim().split('\n').join(' ')).toBe(calls);
+  });
+
+  it('is not replaced if the service reads another file', () => {
+    put('bin/systemctl', '#!/bin/sh\necho ExecStart=quorumsign start --passphrase-file /pass');
+    expect(run(SECRET_SCRIPTS['new-secret'])).toMatchObject({ status: 1, stderr: expect.stringContaining('yourself') });
   });
 
   it.each([57, 58, 64, 1000])('a long passphrase is rescued: %i bytes', (length) => {

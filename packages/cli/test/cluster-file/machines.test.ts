@@ -67,9 +67,20 @@ it('the plan names a machine without a TPM', () => {
   ]);
 });
 
-it('a cosigner whose credential is lost is not started, and the plan names the way out', () => {
-  const found = planned({ alpha: { ...probed({ credential: 'lost' }), ...STOPPED } });
-  expect([kinds(found), found.later]).toEqual([[], [expect.stringContaining('#the-passphrase-is-lost')]]);
+const LOST = { ...probed({ credential: 'lost' }), ...STOPPED, revisions: [] };
+const ALPHA_KEY = { backupKeys: [{ name: 'alpha', file: 'alpha-backup.key', isSealed: true, recipient: undefined }] };
+
+it('a cosigner whose credential is lost gets a new secret before it is started', () => {
+  expect(kinds(planned({ alpha: LOST }, ALPHA_KEY))).toEqual(['new-secret', 'start']);
+});
+
+it.each([
+  ['Bring its backup key', {}, {}],
+  ['Stop it when', status('alpha'), ALPHA_KEY],
+  ['Set release', { revisions: undefined }, ALPHA_KEY],
+])('a lost credential that no step can replace is not started, and the plan says: %s', (words, more, file) => {
+  const found = planned({ alpha: { ...LOST, ...more } }, file);
+  expect([kinds(found), found.later]).toEqual([[], [expect.stringContaining(words)]]);
 });
 
 it('a script and its arguments pass a login that greets, as one line', async () => {

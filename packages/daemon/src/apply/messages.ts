@@ -55,6 +55,16 @@ export const deliverySchema = z.object({
 
 const token = z.object({ service: z.enum(SERVICES), secret: z.string().max(SECRET_BYTES_MAX).optional() });
 
+/** A home may have key shares of several epochs. */
+const shareFiles = <Item extends z.ZodType>(item: Item) => z.array(item).max(8 * KEYS_MAX);
+const shareFile = z.base64().max(64 * 1024);
+
+/** The answer to `locked-shares`: the public part of the home's next key, and the files that need it. */
+export const lockedSharesSchema = z.object({
+  homeKey: word,
+  shares: shareFiles(z.object({ file: z.string().max(4096), content: shareFile })),
+});
+
 export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('report'), run: runId.optional() }),
   z.object({ do: z.literal('lock'), run: runId, replaces: runId.optional() }),
@@ -64,6 +74,14 @@ export const requestSchema = z.discriminatedUnion('do', [
   // Nothing reads `needs`, but release 0.4.0 refuses a request without it.
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
+  z.object({ do: z.literal('trust'), run: runId, ca: pem }),
+  z.object({ do: z.literal('locked-shares'), run: runId }),
+  z.object({
+    do: z.literal('relock'),
+    run: runId,
+    homeKey: word,
+    shares: shareFiles(z.object({ before: shareFile, after: shareFile })),
+  }),
   z.object({ do: z.literal('tokens'), run: runId, tokens: z.array(token).max(SERVICES.length) }),
   z.object({ do: z.literal('revision'), run: runId, revision: revisionSchema }),
   z.object({ do: z.literal('horcrux'), run: runId, step: horcruxStepSchema }),

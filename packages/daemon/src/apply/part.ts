@@ -7,6 +7,7 @@ import {
   backUpHome,
   type HomeContext,
   homePaths,
+  installAuthorities,
   installCertificate,
   loadConfig,
   parseConfig,
@@ -21,7 +22,7 @@ import { type PartRequest, requestSchema } from './messages.js';
 import { reportHome } from './report.js';
 import { restoreHome } from './restore.js';
 import { changeFiles } from './running.js';
-import { makeSecret, trySecret, writeTokens } from './secret.js';
+import { makeSecret, readLockedShares, relock, trySecret, writeTokens } from './secret.js';
 
 /** @param text - the request, as JSON. @throws Problem, Problem `key`, `certificate`, `store`, `socket` */
 export async function doPart(context: HomeContext, home: string, text: string): Promise<object> {
@@ -41,11 +42,17 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   if (request.do === 'horcrux') return await doHorcruxStep(context, home, request.step);
   if (request.do === 'revision') await addRevision(home, request.revision);
   if (request.do === 'make-secret') await makeSecret(context, home, request.command);
+  if (request.do === 'locked-shares') return await readLockedShares(home);
+  if (request.do === 'relock') await relock(home, request);
   if (request.do === 'deliver') await storeDelivery(home, request.delivery);
   if (request.do === 'restore') await restoreHome(home, request);
   if (request.do === 'accept') await acceptDelivery(context, home);
   if (request.do === 'tokens') await writeTokens(home, request.tokens);
   if (request.do === 'settings') await changeFiles(home, () => writeSettings(home, request.text));
+  if (request.do === 'trust')
+    await changeFiles(home, async () =>
+      installAuthorities({ home, config: await loadConfig(home) }, request.ca, context),
+    );
   if (request.do === 'certificate') {
     const { cluster, cosigner } = await loadConfig(home);
     const renewed = { made: request, cluster, cosigner, source: 'the new' };

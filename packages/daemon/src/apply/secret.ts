@@ -6,18 +6,31 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { usageError } from '@quorumsign/base';
+import { refusedUnchanged, usageError } from '@quorumsign/base';
 import {
   assertNothingThere,
+  assertStopped,
   findPassphrase,
   type HomeContext,
+  homePaths,
   loadConfig,
   readHomeRecipient,
   SERVICES,
   type Service,
 } from '@quorumsign/home';
-import { prepareHomeKey, removePrivate, replacePrivateFile } from '@quorumsign/home/keystore';
+import {
+  prepareHomeKey,
+  readPreparedHomeKey,
+  removePrivate,
+  replacePrivateFile,
+  sharesOfHomeKey,
+  usePreparedHomeKey,
+} from '@quorumsign/home/keystore';
 import { PREPARED_KEY_FILE } from './delivery.js';
+import type { PartRequest } from './messages.js';
+
+/** `keys init` writes it into a home that has a key. No report names it, so no delivery is encrypted to it. */
+export const NEXT_KEY_FILE = 'next-home-key.json';
 
 /** As `keys init`, with the passphrase from a secret store. @throws Problem, Problem `key` */
 export async function makeSecret(context: HomeContext, home: string, argv: readonly string[]): Promise<void> {
@@ -33,6 +46,28 @@ export async function trySecret(context: HomeContext, home: string, command: str
   const { keys, ...rest } = await loadConfig(home);
   const config = { ...rest, keys: { ...keys, passphraseCommand: command ?? keys.passphraseCommand } };
   await readHomeRecipient(context, { home, config, passphraseFile: context.environment.QUORUMSIGN_PASSPHRASE_FILE });
+}
+
+/** The key shares leave encrypted, as they do in a backup. @throws Problem `key` */
+export async function readLockedShares(home: string): Promise<object> {
+  const shares = await sharesOfHomeKey(homePaths(home).shares);
+  return {
+    homeKey: (await readPreparedHomeKey(join(home, NEXT_KEY_FILE))).recipient,
+    shares: shares.map(({ file, content }) => ({ file, content: Buffer.from(content).toString('base64') })),
+  };
+}
+
+/** @throws Problem `REFUSED`, `STORE_LOCKED`, `key` */
+export async function relock(home: string, { homeKey, shares }: Extract<PartRequest, { do: 'relock' }>): Promise<void> {
+  await assertStopped(home);
+  const next = await readPreparedHomeKey(join(home, NEXT_KEY_FILE));
+  if (next.recipient !== homeKey) throw refusedUnchanged('These key shares are for another key than the next one');
+  const relocked = shares.map(({ before, after }) => ({
+    before: Buffer.from(before, 'base64'),
+    after: Buffer.from(after, 'base64'),
+  }));
+  await usePreparedHomeKey(homePaths(home).shares, next, relocked);
+  await removePrivate([join(home, NEXT_KEY_FILE)]);
 }
 
 /** Relative to the home. */

@@ -22,11 +22,12 @@ import {
   describeParsedCertificate,
   isIssuedBy,
   issueCosignerCertificate,
+  loadTlsIdentity,
   readNodeCertificates,
 } from '@quorumsign/net/pki';
 import { assertNotRootIn } from '../checks/permissions.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
-import { readSavedFile } from '../files/private-file.js';
+import { readSavedFile, replacePrivateFile } from '../files/private-file.js';
 import { homePaths } from '../home-paths.js';
 import type { OfflinePassphrase } from '../keystore/offline-key.js';
 import {
@@ -158,6 +159,20 @@ export async function installCertificate(
   );
   const files = await replaceTlsFiles(tls, made);
   return { files, ...factsOf(made), expiresSoonAt: checked.expiryWarning === undefined ? undefined : checked.notAfter };
+}
+
+/** Replaces `ca.pem`, if one of the new CAs has issued the home's certificate. @throws Problem `certificate`, `key` */
+export async function installAuthorities(
+  { home, config: { cluster, cosigner } }: ConfiguredHome,
+  text: string,
+  context: Pick<HomeContext, 'now'>,
+): Promise<void> {
+  const { tls } = homePaths(home);
+  const expected = { cluster, cosigner, now: context.now() };
+  const { certificatePem, keyPem } = await loadTlsIdentity(tls, expected);
+  const own = { certificate: { what: 'cert.pem', text: certificatePem }, key: { what: 'key.pem', text: keyPem } };
+  checkTlsIdentity({ ...own, ca: { what: 'the new ca.pem', text } }, expected);
+  await replacePrivateFile(join(tls, 'ca.pem'), text);
 }
 
 /**

@@ -123,10 +123,17 @@ export async function writeShares(
   texts: ReadonlyMap<string, string>,
   keys: { readonly homeKey: HomeKey; readonly backup: readonly string[] },
 ): Promise<void> {
-  const spares = await findSpareFiles([...texts.keys()]);
+  const shares: EncryptedShare[] = [];
   for (const [file, text] of texts) {
-    const locked = await lockShare(text, keys);
-    if (locked === undefined) continue;
-    for (const each of [...(spares.get(file) ?? []), file]) await updatePrivateFile(each, locked);
+    const content = await lockShare(text, keys);
+    if (content !== undefined) shares.push({ file, content });
   }
+  await updateShares(shares);
+}
+
+/** As {@link writeShares}, for shares that are encrypted already. */
+export async function updateShares(shares: readonly EncryptedShare[]): Promise<void> {
+  const spares = await findSpareFiles(shares.map(({ file }) => file));
+  for (const { file, content } of shares)
+    for (const each of [...(spares.get(file) ?? []), file]) await updatePrivateFile(each, content);
 }

@@ -38,6 +38,7 @@ export {
 } from './offline-key.js';
 export { type PreparedHomeKey, placeHomeKey, prepareHomeKey, readPreparedHomeKey } from './prepared-home-key.js';
 export { finishKeyRemovals } from './remove-key.js';
+export { sharesOfHomeKey, usePreparedHomeKey } from './rotate-passphrase.js';
 export { sealFile, unsealFile } from './sealed-file.js';
 export { openSeed, sealSeed } from './sealed-seed.js';
 export {

@@ -3,12 +3,29 @@
  * passphrase or key they would be lost.
  */
 
-import type { Problem } from '@quorumsign/base';
+import { join } from 'node:path';
+import { type Problem, refusedUnchanged } from '@quorumsign/base';
+import { replacePrivateFile } from '../files/private-file.js';
 import { mismatch } from '../files/problems.js';
 import { listDiskShares } from './disk-shares.js';
-import { encryptShares, openShares, readEncryptedShares, writeShares } from './encrypt-shares.js';
+import {
+  type EncryptedShare,
+  encryptShares,
+  openShares,
+  readEncryptedShares,
+  updateShares,
+  writeShares,
+} from './encrypt-shares.js';
 import { removeHeldShares } from './held-shares.js';
-import { generateHomeKey, type HomeKey, type HomeKeyOptions, hasPassphrase, relockHomeKey } from './home-key.js';
+import {
+  generateHomeKey,
+  HOME_KEY_FILE,
+  type HomeKey,
+  type HomeKeyOptions,
+  hasPassphrase,
+  relockHomeKey,
+} from './home-key.js';
+import type { PreparedHomeKey } from './prepared-home-key.js';
 import { restoreKeys } from './restore-keys.js';
 
 /**
@@ -47,15 +64,43 @@ export async function replaceHomeKey(
   options: HomeKeyOptions & { readonly backup: readonly string[]; readonly backupKey: HomeKey },
 ): Promise<void> {
   const { directory, backup, backupKey } = options;
-  await restoreKeys(directory);
-  const shares = await readEncryptedShares(directory, listDiskShares);
-  if (shares.length === 0) throw inTheClear(directory);
+  const shares = await sharesOfHomeKey(directory);
   const texts = await openShares(shares, { homeKey: backupKey }, 'not encrypted to this backup key');
   const homeKey = await generateHomeKey();
   // Nobody uses these keys yet. The cosigners can make others.
   await removeHeldShares(directory);
   await relockHomeKey(homeKey, options);
   await writeShares(texts, { homeKey, backup: [...new Set([...backup, backupKey.recipient])] });
+}
+
+/**
+ * As {@link replaceHomeKey}, when another computer has encrypted the shares to the new key. That key is written first,
+ * so a home that still has the old one is unchanged.
+ *
+ * @param relocked - the content of each share file, before and after
+ * @throws Problem `REFUSED` if the home has another share by now; `key`
+ */
+export async function usePreparedHomeKey(
+  directory: string,
+  { locked }: PreparedHomeKey,
+  relocked: readonly { readonly before: Buffer; readonly after: Buffer }[],
+): Promise<void> {
+  const shares = (await sharesOfHomeKey(directory)).map(({ file, content }) => {
+    const found = relocked.find(({ before }) => before.equals(content));
+    if (found === undefined) throw refusedUnchanged(`${file} has changed meanwhile`);
+    return { file, content: found.after };
+  });
+  await replacePrivateFile(join(directory, HOME_KEY_FILE), locked);
+  await removeHeldShares(directory);
+  await updateShares(shares);
+}
+
+/** All that a new key of the home has to open. @throws Problem `key` */
+export async function sharesOfHomeKey(directory: string): Promise<EncryptedShare[]> {
+  await restoreKeys(directory);
+  const shares = await readEncryptedShares(directory, listDiskShares);
+  if (shares.length === 0) throw inTheClear(directory);
+  return shares;
 }
 
 function inTheClear(directory: string): Problem {

@@ -197,6 +197,8 @@ function closingNotes({ wanted, observed }: Session, done: readonly Step[]): str
       `Copy ${wanted.offline} and ${wanted.backups} to a second place, and keep the offline passphrase in a third. Without it, no backup opens`,
     );
   if (done.some(({ kind }) => kind === 'seal'))
-    notes.push('An earlier copy of those keys still opens the backups: docs/backups.md#new-backup-keys');
+    notes.push(
+      'An earlier copy of those keys still opens the backups. quorumsign cluster replace-secrets makes new ones',
+    );
   return notes;
 }

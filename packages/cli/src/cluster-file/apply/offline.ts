@@ -9,7 +9,7 @@ import { type CertificateWithKey, createClusterAuthority, issueCosignerCertifica
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { offlineKeys } from '../file/schema.js';
 import { backupKeyFile, caKeyFile } from '../offline/find.js';
-import { sharesCa } from '../plan/refusals.js';
+import { otherCaText, sharesCa } from '../plan/refusals.js';
 import type { Session } from './session.js';
 
 /** Makes a directory beside a file that is in Git. One that exists is the operator's. */
@@ -58,8 +58,7 @@ export async function issueCertificate(
 ): Promise<CertificateWithKey & { readonly ca: string }> {
   if (caKey === undefined) throw refused(`Bring the cluster's CA back to ${offline}/ca`);
   const ca = await readPemText(join(offline, 'ca', 'ca.pem'));
-  if (pin.ca !== undefined && !sharesCa(pin.ca, ca))
-    throw refused(`The CA in ${offline} is not that of this cluster, whose certificate is ${pin.file}`);
+  if (pin.ca !== undefined && !sharesCa(pin.ca, ca)) throw refused(otherCaText(offline, pin.file));
   const { certificatePem, keyPem } = await issueCosignerCertificate({
     authority: { certificatePem: ca, keyPem: await keyring.text(caKey) },
     cluster,

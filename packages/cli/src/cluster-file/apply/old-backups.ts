@@ -46,7 +46,7 @@ interface Successors {
 }
 
 /** @returns in their place what is still missing */
-async function openSuccessors(session: Session, epoch: Epoch): Promise<Successors | string> {
+export async function openSuccessors(session: Session, epoch: Epoch): Promise<Successors | string> {
   const { wanted, keyring } = session;
   const entries = wanted.cosigners.filter(({ name }) => epoch.members.some((member) => member.name === name));
   const unsettled = epoch.members.find(({ name }) => {

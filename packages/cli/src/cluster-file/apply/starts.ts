@@ -3,6 +3,7 @@
 import { isProblem, messageOf, refused } from '@quorumsign/base';
 import { formerEntry } from '@quorumsign/daemon/apply';
 import { releaseOf } from '../file/schema.js';
+import type { Host } from '../machines/host.js';
 import { SERVICE } from '../machines/service.js';
 import { differences } from '../plan/settings.js';
 import { settingsText } from './deliveries.js';
@@ -45,9 +46,13 @@ export async function activate(session: Session, start: Start): Promise<void> {
 }
 
 async function comesUp(session: Session, { kind, name, stopBySeconds }: Start): Promise<boolean> {
-  const { context, wanted } = session;
   const host = session.host(name);
-  await host.script('activate', [kind, releaseOf(wanted, host.entry)?.name ?? '', String(stopBySeconds ?? '')]);
+  await host.script('activate', [kind, releaseOf(session.wanted, host.entry)?.name ?? '', String(stopBySeconds ?? '')]);
+  return await answersSoon(session, host);
+}
+
+/** Waits for a cosigner that was just started. */
+export async function answersSoon({ context }: Session, host: Host): Promise<boolean> {
   const endMs = context.now().getTime() + WAIT_MS_MAX;
   while (context.now().getTime() < endMs) {
     await context.sleep(LOOK_MS);

@@ -162,6 +162,8 @@ export interface Wanted extends ClusterFile {
   /** The CA's certificate, beside the file. It says that this cluster was made, and which one it is. */
   readonly pin: { readonly file: string; readonly ca: string | undefined };
   readonly caKey: OfflineFile | undefined;
+  /** The certificate beside that key. */
+  readonly offlineCa?: string | undefined;
   /** By chain: the validator's address, if its key file is there. */
   readonly addresses: ReadonlyMap<string, string>;
   /** The backup keys in `offline`. A sealed one that was renamed does not show its public key. */

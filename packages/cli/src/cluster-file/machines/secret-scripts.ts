@@ -13,6 +13,7 @@ const IN_USE = `/run/credentials/${SERVICE}.service/passphrase`;
 /** The kernel makes it for a TPM 2.0. */
 const TPM = '/dev/tpmrm0';
 const TPM_REFUSED = `This machine has a TPM, which systemd-creds cannot use. Install tpm2-tools there, and run this again. See docs/backups.md#the-passphrase-of-a-home`;
+export const NEW_PASSPHRASE_BY_HAND = 'docs/backups.md#a-new-passphrase';
 const DROP_IN = `${UNIT}.d/10-cluster-apply.conf`;
 /** The settings of a unit that give a secret, or decide what its command can reach. None runs a program. */
 const SURROUNDINGS =
@@ -32,7 +33,7 @@ const LACKS_TPM = `
     }`;
 
 /**
- * `seal` takes the passphrase in base64 without line breaks. Left to itself, systemd silently does without a TPM
+ * `stage` and `seal` take the passphrase in base64 without line breaks. Left to itself, systemd silently does without a TPM
  * if the firmware or a library does not support it. It also binds a credential to PCR 7, which an update of Secure
  * Boot changes. With no PCR at all, systemd 252 writes a credential that it cannot open. So this takes
  * PCR 16, which is for debugging and stays zero through a boot.
@@ -41,7 +42,7 @@ const LACKS_TPM = `
 const FUNCTIONS = `${LACKS_TPM}
     unseal() { opened=$(systemd-creds decrypt --name=passphrase --transcode=base64 "$1" -) && printf %s "$opened" | tr -d '\\n'; }
     encrypt() { printf %s "$1" | base64 -d | systemd-creds encrypt --name=passphrase --with-key="$2" --tpm2-pcrs=16 - ${CREDENTIAL}.new; }
-    seal() {
+    stage() {
       mkdir -p "$(dirname ${CREDENTIAL})"
       if [ ! -e ${TPM} ]; then encrypt "$1" auto
       elif ! encrypt "$1" host+tpm2 || lacks_tpm ${CREDENTIAL}.new; then
@@ -50,6 +51,9 @@ const FUNCTIONS = `${LACKS_TPM}
         exit 1
       fi
       [ -n "$1" ] && [ "$(unseal ${CREDENTIAL}.new)" = "$1" ] || { echo 'A new credential does not open' >&2; exit 1; }
+    }
+    seal() {
+      stage "$1"
       [ ! -e ${CREDENTIAL} ] || unseal ${CREDENTIAL} >/dev/null 2>&1 || VERSION_CONTROL=numbered cp -b ${CREDENTIAL} ${CREDENTIAL}.old
       sync ${CREDENTIAL}.new
       mv ${CREDENTIAL}.new ${CREDENTIAL}
@@ -107,6 +111,52 @@ export const SECRET_SCRIPTS = {
   reseal: `${FUNCTIONS}
     umask 077
     seal "$(unseal ${CREDENTIAL} 2>/dev/null || base64 -w0 ${IN_USE})"`,
+
+  /**
+   * Makes the next passphrase of a home, which nothing uses yet. $1 is the file of its next key, and the other
+   * arguments are the command that reads the passphrase and writes that file.
+   */
+  'new-secret': `${FUNCTIONS}
+    umask 077
+    if systemctl cat ${SERVICE} | grep '^ExecStart=' | tail -n 1 | grep -q -e --passphrase-file; then
+      echo 'Its unit names a --passphrase-file, so replace that yourself: ${NEW_PASSPHRASE_BY_HAND}' >&2
+      exit 1
+    fi
+    rm -f "$1"
+    shift
+    stage "$(head -c 24 /dev/urandom | base64 | base64)"
+    sync ${CREDENTIAL}.new
+    mv ${CREDENTIAL}.new ${CREDENTIAL}.next
+    unseal ${CREDENTIAL}.next | base64 -d | "$@"`,
+
+  /**
+   * Stops the cosigner, and puts that passphrase in use. If $1 is not empty, it starts the cosigner again, also when the
+   * caller is gone. The other arguments are the command that reads the input and gives the home its next key.
+   * While that runs, there is no credential. So after a power cut the passphrase counts as lost, which a plan mends.
+   */
+  'use-secret': `
+    trap '' HUP INT PIPE
+    starts=$1 failed=0
+    shift
+    request=$(cat)
+    key() { cksum ${SERVICE_HOME}/shares/home.key 2>&1 || true; }
+    [ -s ${CREDENTIAL}.next ] || { echo 'Its next passphrase is gone. Run this again' >&2; exit 1; }
+    systemctl stop ${SERVICE}
+    before=$(key)
+    rm -f ${CREDENTIAL}.last
+    [ ! -e ${CREDENTIAL} ] || mv ${CREDENTIAL} ${CREDENTIAL}.last
+    sync "$(dirname ${CREDENTIAL})"
+    if printf %s "$request" | "$@" >/dev/null; then mv ${CREDENTIAL}.next ${CREDENTIAL}
+    else
+      failed=1
+      [ "$(key)" != "$before" ] || [ ! -e ${CREDENTIAL}.last ] || mv ${CREDENTIAL}.last ${CREDENTIAL}
+    fi
+    rm -f ${CREDENTIAL}.last
+    sync "$(dirname ${CREDENTIAL})"
+    if [ ! -e ${CREDENTIAL} ]; then echo 'It is stopped, and has no passphrase. Run quorumsign cluster apply' >&2
+    elif [ -n "$starts" ]; then systemctl start ${SERVICE}
+    fi
+    exit $failed`,
 
   /**
    * Runs `cluster part` of the program $1 with the service's user, environment and credentials. Only systemd

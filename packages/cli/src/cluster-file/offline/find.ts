@@ -3,7 +3,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isMissing, messageOf, readInput } from '@quorumsign/base';
-import { filesWithClearKeys, recipientOfClearKey } from '@quorumsign/home';
+import { filesWithClearKeys, readPemText, recipientOfClearKey } from '@quorumsign/home';
 import { backupKeyProblem, KEY_FILE_BYTES_MAX, readKeyText, unsealFile } from '@quorumsign/home/keystore';
 import type { OfflineFile, Wanted } from '../file/schema.js';
 
@@ -11,6 +11,9 @@ import type { OfflineFile, Wanted } from '../file/schema.js';
 const BACKUP_KEY = /^([A-Za-z0-9][\w.-]*)-backup(?:-(\w+))?\.key$/;
 
 export const NO_PASSPHRASE = { passphrase: async (): Promise<undefined> => undefined };
+
+/** In `offline`. It has the new keys until `cluster replace-secrets` has ended, and so tells the next run to go on. */
+export const UNFINISHED_REPLACEMENT = 'unfinished-replacement';
 
 export function caKeyFile(offline: string): string {
   return join(offline, 'ca', 'ca-key.pem');
@@ -24,13 +27,15 @@ export function backupKeyFile(offline: string, cosigner: string, recipient: stri
 /** Never rejects. */
 export async function findOfflineKeys(
   offline: string,
-): Promise<Pick<Wanted, 'caKey' | 'backupKeys' | 'unusable' | 'clearCopies'>> {
+): Promise<Pick<Wanted, 'caKey' | 'offlineCa' | 'backupKeys' | 'unusable' | 'clearCopies'>> {
   const unusable: string[] = [];
   const passOver = (error: unknown): undefined => {
     if (!isMissing(error)) unusable.push(messageOf(error));
   };
   const backupKeys: Wanted['backupKeys'][number][] = [];
   for (const found of (await readdir(offline).catch(passOver))?.sort() ?? []) {
+    if (found === UNFINISHED_REPLACEMENT)
+      unusable.push(`${join(offline, found)}. Run quorumsign cluster replace-secrets again, which has not ended`);
     const [, name, named = ''] = BACKUP_KEY.exec(found) ?? [];
     if (name === undefined) continue;
     const key = await look(join(offline, found)).catch(passOver);
@@ -43,7 +48,11 @@ export async function findOfflineKeys(
   const clearCopies = (await filesWithClearKeys(offline)).filter(
     (file) => !backupKeys.some((key) => key.file === file),
   );
-  return { caKey: await look(caKeyFile(offline)).catch(passOver), backupKeys, unusable, clearCopies };
+  const ca = join(offline, 'ca', 'ca.pem');
+  const offlineCa = await stat(ca)
+    .then((found) => (found.isFile() ? readPemText(ca) : undefined))
+    .catch(passOver);
+  return { caKey: await look(caKeyFile(offline)).catch(passOver), offlineCa, backupKeys, unusable, clearCopies };
 }
 
 /** @returns undefined for a directory, and for a pipe, which would wait for ever */

@@ -74,6 +74,16 @@ export class Keyring {
     return { passphrase: await this.#find(wanted, true), workFactor: this.#context.shareWorkFactor };
   }
 
+  /** Asks for the passphrase of keys that replace these. @throws Problem if it opens one of them */
+  async chooseNewPassphrase(old: Wanted): Promise<void> {
+    const passphrase = await this.#find(old, true);
+    for (const { file } of offlineKeys(old).filter(({ isSealed }) => isSealed))
+      if (await readKeyText(file, passphrase).catch(() => undefined))
+        throw refused(
+          `This passphrase opens ${file}, so it is the old one. Give a NEW offline passphrase. If an earlier run has made that file, it has ended. Nothing was changed`,
+        );
+  }
+
   /** Spares the scrypt for a file that this command has written. */
   remember(file: string, text: string): void {
     this.#texts.set(file, text);

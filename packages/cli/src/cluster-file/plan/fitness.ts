@@ -1,6 +1,8 @@
 /** Whether a machine can take the release, and whether its cosigner could start again. */
 
 import { isOlder, OLDEST_RELEASE, passphraseCommandFor, type Release, releaseOf, type Wanted } from '../file/schema.js';
+import { owedKeys } from './keys.js';
+import { GIVE_PASSPHRASE } from './offline.js';
 import type { Draft, Fitness, Seen } from './types.js';
 
 /** The first with LoadCredential=. */
@@ -44,7 +46,7 @@ export function lockedOut({ name, probe, hasShares }: Seen): string | undefined 
   if (!hasShares || (state !== 'lost' && state !== 'only-in-use')) return undefined;
   const next =
     state === 'lost'
-      ? 'See docs/backups.md#the-passphrase-is-lost'
+      ? 'Run quorumsign cluster apply, which gives its home a new one'
       : 'Do not stop it. Run quorumsign cluster apply, which makes it anew from the running service';
   return `The credential of ${name} no longer opens, so its cosigner cannot start. ${next}`;
 }
@@ -53,7 +55,8 @@ export function isLost({ probe, hasShares }: Seen): boolean {
   return hasShares && probe?.fitness?.credential === 'lost';
 }
 
-export function planCredential({ steps, later, notes }: Draft, machine: Seen): void {
+export function planCredential(draft: Draft, machine: Seen): void {
+  const { steps, later, notes } = draft;
   const { name, probe } = machine;
   const state = probe?.fitness?.credential;
   if (state === 'no-tpm') notes.push(`${name} has no TPM, so a copy of its whole disk opens its key shares`);
@@ -67,5 +70,22 @@ export function planCredential({ steps, later, notes }: Draft, machine: Seen): v
     steps.push({ kind: 'reseal', name, text: 'seal its credential anew, so that no update of Secure Boot locks it' });
   if (state === 'only-in-use')
     steps.push({ kind: 'reseal', name, text: 'its credential NO LONGER OPENS: make it anew from the running service' });
-  if (isLost(machine)) later.push(lockedOut(machine) ?? '');
+  if (!isLost(machine)) return;
+  const obstacle = obstacleToNewSecret(draft, machine);
+  if (obstacle !== undefined) later.push(`The credential of ${name} no longer opens, so it cannot start. ${obstacle}`);
+  else steps.push({ kind: 'new-secret', name, text: 'its passphrase is LOST: make a new one, with its backup key' });
+}
+
+function obstacleToNewSecret({ wanted, seen, options }: Draft, machine: Seen): string | undefined {
+  const { name, status, settings, revisions, delivery } = machine;
+  const keys = wanted.backupKeys.filter((key) => key.name === name);
+  if (settings?.keys?.passphraseCommand || !machine.isEncrypted) return 'It needs none, so take it out of the unit';
+  if (status !== undefined) return `Stop it when quorumsign may-stop ${name} says yes, and run this again`;
+  if (keys.length === 0)
+    return `Bring its backup key to ${wanted.offline}, as ${name}-backup.key. Without one, see docs/members.md#a-disk-is-gone`;
+  if (options.isLocked && keys.every(({ isSealed }) => isSealed)) return GIVE_PASSPHRASE;
+  if (revisions === undefined) return 'Its release cannot make a new one. Set release to a newer archive';
+  // They are encrypted to the old key of the home, and the step finds only those that are in place.
+  if (delivery?.isAccepted || owedKeys(machine, seen).length > 0) return 'It first takes its delivered key shares';
+  return undefined;
 }

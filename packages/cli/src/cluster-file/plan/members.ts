@@ -91,6 +91,8 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
     draft.notes.push(
       `Destroy the old disk of ${name} when the members have changed, and quorumsign keys show names every key on each. It may still have a key share`,
     );
+  for (const name of renew)
+    draft.notes.push(`The old certificate of ${name} counts until you run quorumsign cluster replace-secrets`);
   if (absent.length > 0) later.push(`The members change when the change is approved on ${absent.join(', ')} too`);
   if (absent.length > 0 || !isStarted) return false;
   steps.push({ kind: 'wait', name: '', text: '', waitsFor: 'the change of epoch to end' });

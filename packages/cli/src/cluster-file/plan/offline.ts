@@ -1,6 +1,7 @@
 /** What a plan needs of the offline passphrase. */
 
 import { offlineKeys, type Wanted } from '../file/schema.js';
+import { otherCaText, sharesCa } from './refusals.js';
 import type { Draft, Step } from './types.js';
 
 export const GIVE_PASSPHRASE = 'Run quorumsign cluster apply at a terminal, or give it --offline-passphrase-file FILE';
@@ -10,8 +11,9 @@ export function seals({ caKey }: Wanted, step: Step): boolean {
   return ['backup-key', 'seal'].includes(step.kind) || (step.kind === 'deal' && step.homes !== undefined && !caKey);
 }
 
-/** Whether the step issues a certificate with a sealed CA. */
+/** Whether the step needs a backup key, or issues a certificate with a sealed CA. */
 export function opens({ caKey, cosigners }: Wanted, step: Step): boolean {
+  if (step.kind === 'new-secret') return true;
   const isPod = cosigners.some(({ name, kubectl }) => name === step.name && kubectl);
   const issues = step.kind === 'deal' ? step.homes !== undefined : ['certificate', 'admit'].includes(step.kind);
   return issues && !isPod && caKey?.isSealed === true;
@@ -35,7 +37,10 @@ export function planMissingKeys({ wanted, steps, notes }: Draft): void {
 }
 
 /** It comes last, so that a stick which is read-only keeps no machine waiting. */
-export function planSeal({ wanted, options, steps, later, notes }: Draft): void {
+export function planSeal({ wanted, options, steps, later, notes, refusals }: Draft): void {
+  const { offline, offlineCa, pin } = wanted;
+  // Git brings the new certificate to a colleague, and leaves the old keys there.
+  if (offlineCa && pin.ca && !sharesCa(pin.ca, offlineCa)) refusals.push(otherCaText(offline, pin.file));
   notes.push(...wanted.unusable.map((problem) => `This is not used: ${problem}`));
   if (!options.leavesKeys) later.push(...strayKeyTexts(wanted));
   const clear = offlineKeys(wanted).flatMap(({ file, isSealed }) => (isSealed ? [] : file));

@@ -19,7 +19,7 @@ import { GIVE_PASSPHRASE, planMissingKeys, planSeal } from './offline.js';
 import { planOnCall } from './on-call.js';
 import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
-import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
+import { type Draft, type Epoch, isPlanned, type Observed, type Plan, type PlanOptions, type Seen } from './types.js';
 import {
   notDestroyedText,
   planBackup,
@@ -154,7 +154,7 @@ function planStart(draft: Draft, machine: Seen, epoch: Epoch): void {
   const { name, entry } = machine;
   planSettings(draft, machine, keysThen(draft, machine));
   planCertificate(draft, machine);
-  if (isLost(machine)) return;
+  if (isLost(machine) && !isPlanned(draft, name, 'new-secret')) return;
   const behind =
     machine.epoch?.number === epoch.number
       ? ''

@@ -7,7 +7,7 @@ import { firstSettings, isSame } from './settings.js';
 import type { Epoch, Seen } from './types.js';
 
 /** Whether each entry leads to a machine of its own, with that cosigner of this cluster. */
-export function identityProblems({ cluster, pin }: Wanted, seen: readonly Seen[]): string[] {
+export function identityProblems({ cluster, pin, offline, backups }: Wanted, seen: readonly Seen[]): string[] {
   const first = seen.find(({ ca }) => ca !== undefined);
   return seen.flatMap(({ name, probe, homeKey, status, ca, ...machine }, at) => {
     const settings = machine.settings ?? status;
@@ -18,8 +18,14 @@ export function identityProblems({ cluster, pin }: Wanted, seen: readonly Seen[]
     if (settings !== undefined && (settings.cluster !== cluster || settings.cosigner !== name))
       return `The machine of ${name} has the home of ${settings.cosigner} in the cluster ${JSON.stringify(settings.cluster)}. Correct its entry`;
     if (ca === undefined || sharesCa(ca, pin.ca ?? first?.ca ?? '')) return [];
-    return `${name} is of another cluster with the same name: its CA is not that of ${pin.ca === undefined ? first?.name : pin.file}`;
+    const other = `${name} is of another cluster with the same name`;
+    if (pin.ca === undefined) return `${other}: its CA is not that of ${first?.name}`;
+    return `${other}, or its secrets were replaced: its CA is not that of ${pin.file}. Get the newest copy of that file, as with git pull. For more than status and pause, fetch ${offline} and ${backups} from the person who has replaced them`;
   });
+}
+
+export function otherCaText(offline: string, pinFile: string): string {
+  return `The CA in ${offline} is not that of this cluster, whose certificate is ${pinFile}. If the secrets were replaced, move ${offline} away, and fetch the new one, its passphrase and the backups from the person who did that`;
 }
 
 /** A home has two CAs while one replaces the other. */

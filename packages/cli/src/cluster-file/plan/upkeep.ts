@@ -172,7 +172,7 @@ export function planCertificate({ wanted, options, steps, later }: Draft, machin
   if (expiry.ownMs > options.nowMs + RENEW_MS && !options.certificates?.includes(certificate)) return;
   if (serviceOf(entry) === 'helm') later.push(`Renew the certificate of ${name} in its Secret: docs/kubernetes.md`);
   else if (expiry.caMs <= options.nowMs + RENEW_MS)
-    later.push("The cluster's CA expires soon. Replace it: docs/members.md#a-new-ca");
+    later.push("The cluster's CA expires soon. Replace it with quorumsign cluster replace-secrets");
   else if (wanted.caKey === undefined)
     later.push(`To renew the certificates, bring the cluster's CA back to ${wanted.offline}/ca`);
   else if (options.isLocked && wanted.caKey.isSealed)

@@ -84,7 +84,7 @@ export async function keysRotatePassphrase(
   });
   return {
     json: { rotated: true },
-    text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/backups.md#the-passphrase-is-lost',
+    text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/backups.md#a-new-passphrase',
   };
 }
 

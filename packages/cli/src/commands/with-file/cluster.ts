@@ -1,9 +1,10 @@
-/** `cluster init`, `cluster plan` and `cluster apply`; and `may-stop` and `backup list` with the cluster's file. */
+/** `cluster init`, `plan`, `apply` and `replace-secrets`; and `may-stop` and `backup list` with the cluster's file. */
 
 import { resolve } from 'node:path';
 import { EXIT_FAILED, EXIT_OK, EXIT_SAFETY, type ExitCode, usageError } from '@quorumsign/base';
 import type { CommandAnswer } from '../../answer.js';
 import { applyFile, type PlanRequest, planFile } from '../../cluster-file/apply/apply.js';
+import { replaceSecrets } from '../../cluster-file/apply/replace-secrets.js';
 import { clusterContext } from '../../cluster-file/context.js';
 import { initFile } from '../../cluster-file/file/init.js';
 import { loadFile } from '../../cluster-file/file/load.js';
@@ -59,6 +60,34 @@ export async function clusterApply(
   };
   const done = await applyFile(cluster, { ...flags, approve });
   return { json: planJson(done), text: planText({ ...done, steps: [] }), exitCode: exitCodeOf(done) };
+}
+
+const STILL_HELD = `A person who has left may still hold these. Replace them yourself:
+  - ssh logins, and keys of onCall. If one still worked during this run, remove it and run this anew
+  - the URLs and tokens of notify, and the passwords of RPC endpoints and Redis
+  - the identities of cosigners and relays towards nodes, with which a stranger can keep a node from its signer
+  - anything that was planted as root. Only a new machine is sure to be free of it
+ONLY A NEW CONSENSUS KEY HELPS if that person has had a threshold of key shares of one epoch, as many backups that open, the key file or an export: docs/keys.md#a-new-consensus-key`;
+
+export async function clusterReplaceSecrets(
+  { file }: Input<'cluster replace-secrets'>,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<CommandAnswer> {
+  const cluster = clusterContext(context, options);
+  const done = await replaceSecrets(cluster, file, async (plan) => {
+    cluster.tell(`The plan:\n${plan}\n`);
+    if (!options.yes) await confirmYes('Take these steps?', 'these steps were not taken', context);
+  });
+  const { epoch, pin, offline, backups, retired } = done;
+  const lines = [
+    `The secrets are replaced. The key shares are of epoch ${epoch}, and their backups were opened and checked.`,
+    `Commit ${pin}: until they have it, your colleagues cannot even pause. Copy ${offline} and ${backups} to your second place.`,
+    ...(retired.length > 0
+      ? [`Then delete ${retired.join(' and ')}, and every other copy of old keys and backups.`]
+      : []),
+  ];
+  return { json: { ...done, warning: STILL_HELD }, text: [...lines, '', STILL_HELD].join('\n') };
 }
 
 export async function mayStopInCluster(
