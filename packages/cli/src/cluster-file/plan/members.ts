@@ -46,8 +46,10 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   planStarts(draft, homeless.filter(isLate));
   const stayers = seen.filter((each) => !newcomers.includes(each));
   const approvers = stayers.filter(({ underWay }) => underWay && underWay.change.epoch > from.number);
-  if (add.length + remove.length + renew.length === 0 && wanted.threshold === from.threshold)
+  if (add.length + remove.length + renew.length === 0 && wanted.threshold === from.threshold) {
+    for (const machine of stayers) planLateApproval(draft, machine, from);
     return planHalfApproved(draft, difference, approvers);
+  }
   const empty = newcomers.filter(({ hasStore }) => !hasStore);
   const wayOut = neverMet(draft, stayers, [...remove, ...renew]);
   if (wayOut !== undefined) later.push(wayOut);
@@ -83,8 +85,7 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   const waitsFor = known ? undefined : awaitedStayers(draft, from, stayers);
   planNewcomers(draft, { change, proposer, waitsFor }, empty);
   const isStarted = planStarts(draft, newcomers);
-  const words = Object.entries({ add, renew, remove }).flatMap(([verb, list]) => list.map((name) => `${verb} ${name}`));
-  const text = `approve new key shares for a ${wanted.threshold}-of-${names.length} cluster${words.map((each) => `, ${each}`).join('')}`;
+  const text = approvalText(draft, difference);
   for (const { name, underWay } of stayers)
     if (known === undefined || underWay?.id !== known.id) steps.push({ kind: 'approve', name, text, change, waitsFor });
   for (const name of [...remove, ...renew])
@@ -97,6 +98,27 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   if (absent.length > 0 || !isStarted) return false;
   steps.push({ kind: 'wait', name: '', text: '', waitsFor: 'the change of epoch to end' });
   return true;
+}
+
+function approvalText({ wanted }: Draft, { add, renew, remove }: Difference): string {
+  const words = Object.entries({ add, renew, remove }).flatMap(([verb, list]) => list.map((name) => `${verb} ${name}`));
+  return [`approve new key shares for a ${wanted.threshold}-of-${wanted.cosigners.length} cluster`, ...words].join(
+    ', ',
+  );
+}
+
+/** In a large cluster, an epoch can begin before its last member has approved it. That one follows only with its own yes. */
+function planLateApproval(draft: Draft, machine: Seen, newest: Epoch): void {
+  const { wanted, seen, options, steps } = draft;
+  const { name, epoch: from, status, underWay } = machine;
+  const known = seen.find((each) => each.underWay?.change.epoch === newest.number)?.underWay;
+  if (!known || !from || !status || from.number >= newest.number || underWay) return;
+  const [names, before] = [wanted.cosigners, from.members].map((list) => list.map((each) => each.name));
+  const without = (all: string[] = [], others: string[] = []): string[] => all.filter((each) => !others.includes(each));
+  const difference = { from, add: without(names, before), remove: without(before, names), renew: options.renew ?? [] };
+  if (!isWantedChange(wanted, difference, known)) return;
+  const change = { ...difference, known, proposer: name };
+  steps.push({ kind: 'approve', name, text: approvalText(draft, difference), change });
 }
 
 /**
