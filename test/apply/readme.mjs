@@ -33,7 +33,7 @@ async function move({ net, hosts, state, archive }, receiver, called) {
   const entries = [];
   for (const name of ['north', 'east', 'south', 'sentry']) entries.push(await hosts.start(name));
   const { address: host, pid } = hosts.all.get('sentry');
-  const home = join(state, 'readme node');
+  const home = hosts.path('sentry', 'home/node/.node');
   const [config, keyFile] = ['config.toml', 'priv_validator_key.json'].map((name) => join(home, 'config', name));
   run(net.program, 'init', '--home', home);
   configure(config, { proxy_app: 'kvstore', 'rpc.laddr': 'tcp://0.0.0.0:26657' });
@@ -58,6 +58,7 @@ async function move({ net, hosts, state, archive }, receiver, called) {
   operator.edit((file) => {
     Object.assign(file, { release: archive, sshConfig: hosts.sshConfig, cosigners: entries.slice(0, 3) });
     file.relays[0].ssh = entries[3].ssh;
+    file.chains[0].oldSigner.ssh = entries[3].ssh;
     // The second one is a provider's.
     file.chains[0].rpc.pop();
   });
@@ -74,10 +75,11 @@ async function move({ net, hosts, state, archive }, receiver, called) {
   ok(called.filter((path) => path === '/slack').length >= 3 && called.includes('/heartbeat'));
   match(await operator.types(...status), /stands by.*cannot reach the node/is);
 
+  const resume = [...page.args('resume'), '--yes'];
+  match((await operator.run(resume)).all, /STILL_RUNS/);
   const last = await height();
   await net.end('readme');
-  cpSync(join(home, 'data/priv_validator_state.json'), here('priv_validator_state.json'));
-  await operator.types(...page.args('resume'), '--yes');
+  match(await operator.types(...resume), /The old signer on root@sentry has stopped at height/);
   configure(config, { priv_validator_laddr: parse(text).relays[0].chains[0].node });
   rmSync(keyFile);
   startNode();

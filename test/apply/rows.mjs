@@ -45,7 +45,7 @@ async function move({ net, hosts, operator, archive }) {
   operator.edit((file) => {
     // These two sentries are on no host. `readme.mjs` takes the same steps with the relay and the alerts.
     Object.assign(file, { release: archive, sshConfig: hosts.sshConfig, relays: undefined, notify: undefined });
-    Object.assign(file.chains[0], chain);
+    Object.assign(file.chains[0], chain, { oldSigner: undefined });
     for (const [at, cosigner] of cosigners.entries()) Object.assign(file.cosigners[at], cosigner);
   });
   await operator.looks('cluster', 'plan');
@@ -57,7 +57,7 @@ async function move({ net, hosts, operator, archive }) {
   await operator.looks('status');
   await net.end('node0');
   cpSync(join(net.home(0), 'data/priv_validator_state.json'), join(operator.desk, 'priv_validator_state.json'));
-  const resumed = operator.types(...page.args('resume'), '--yes');
+  const resumed = operator.types(...page.args('resume'), '--state', 'priv_validator_state.json', '--yes');
   // The node starts when the command says so, while the backups are fetched.
   await Promise.race([resumed, until('the answer of resume', () => operator.screen.all.includes('next step now'))]);
   renameSync(net.keyFile, `${net.keyFile}.moved`);

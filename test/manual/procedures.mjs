@@ -1,4 +1,4 @@
-// Says which suite runs each shell block of the README and the tutorial, and the move of separate administrators.
+// Says which suite runs each shell block of the README and the tutorial, and the moves from Horcrux and by hand.
 // `test/unit/pages.test.ts` fails for a block that has no place here.
 
 import { deepEqual, ok } from 'node:assert/strict';
@@ -7,6 +7,7 @@ import { blocksOf, isShell } from '../support/pages.mjs';
 export const PROCEDURES = {
   install: { page: 'README.md', section: 'Install', suite: 'installs' },
   realCluster: { page: 'README.md', section: 'A real cluster', suite: 'apply' },
+  fromHorcrux: { page: 'docs/move-in.md', section: 'From Horcrux', suite: 'apply' },
   oneMachine: { page: 'docs/tutorial.md', section: 'On one machine', suite: 'manual' },
   moveByHand: { page: 'docs/separate-administrators.md', section: 'A new cluster', suite: 'manual' },
 };

@@ -197,7 +197,7 @@ const CLUSTER_FILE = [
   [
     'cli/src/cluster-file/operations/holds',
     'mishaps',
-    ['a lost resume is looked into', 'if (isUnclear(answer)) await', 'if (false) await'],
+    ['a lost resume is looked into', 'if (lost.length > 0) await', 'if (false) await'],
   ],
   [
     'cli/src/cluster-file/machines/host',

@@ -1,5 +1,5 @@
 // The real files of a 2-of-3 Horcrux cluster, and the commands that make a cluster of ours from
-// them (docs/move-in.md#from-horcrux).
+// them (docs/move-in.md#without-a-cluster-file).
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -57,7 +57,7 @@ export function makeEciesKeys(horcrux, out, home, shards = 3) {
   throw new Error(`expected usable keys of Horcrux within ${TRIES_MAX} tries, found none`);
 }
 
-/** Steps 1 and 2: homes without shares. */
+/** Homes without shares. */
 export function clusterOfShards(homes, nodes, more = []) {
   const keyFlags = homes.flatMap((home) => {
     const out = `${home}.json`;
@@ -67,7 +67,7 @@ export function clusterOfShards(homes, nodes, more = []) {
   return Cluster.create({ chainId: CHAIN, nodes, keyFlags, more, heightJump: HEIGHT_JUMP });
 }
 
-/** Step 3. `lock`: the flags that say how the shares are locked. */
+/** The second import. `lock`: the flags that say how the shares are locked. */
 export async function importShards(cluster, homes, lock) {
   await Promise.all(
     cluster.names.map((name, at) => cluster.must(name, 'keys', 'import', '--from', 'horcrux', homes[at], ...lock)),

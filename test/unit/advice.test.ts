@@ -20,7 +20,7 @@ const FOREIGN = [
   // Kubernetes
   'shareProcessNamespace',
   // Horcrux and tmkms
-  ...['signMode', 'thresholdMode', 'keyDir', 'providers.softsign'],
+  ...['signMode', 'thresholdMode', 'keyDir', 'pubKey', 'providers.softsign'],
 ];
 /** Texts that nobody reads as advice. */
 const NO_ADVICE = [

@@ -52,14 +52,17 @@ export function refuseUnreadVariables(command: Command, environment: CommandCont
 }
 
 /** Operators type `--chain-id` by habit. So every command takes it in place of its argument `<chain-id>`, or of `--chain`. */
-export function addChainIdFlag(command: Command, { chainId, chain }: Fields): void {
+export function addChainIdFlag(command: Command, { chainId, chain, all }: Fields): void {
   const add = (about: string): void => addFields(command, { chainId: { kind: 'text', word: 'id', about } });
   if (chainId?.isArgument) {
     command.registeredArguments[0]?.argOptional();
     add('the chain, in place of the argument');
     command.hook('preAction', () => {
       command.processedArgs[0] = oneChain(command, command.processedArgs[0]);
-      if (command.processedArgs[0] === undefined) command.error("error: missing required argument 'chain-id'");
+      const isAll = all !== undefined && command.opts().all === true;
+      if (isAll && command.processedArgs[0] !== undefined) throw usageError('Give chains or --all, not both');
+      if (!isAll && command.processedArgs[0] === undefined)
+        command.error("error: missing required argument 'chain-id'");
     });
   } else if (chain !== undefined && chainId === undefined) {
     add('the same as --chain');

@@ -66,6 +66,8 @@ export const CLUSTER_ROWS = [
       sshConfig: text('file', 'use this file in place of your own configuration of ssh'),
       pod: list('namespace/name', 'read this cosigner in Kubernetes; once for each'),
       local: list('dir', 'read this home on this computer; once for each'),
+      tmkms: text('file', 'give the example the chains of this tmkms.toml'),
+      tmkmsDir: text('dir', 'the working directory of tmkms, where relative paths in that file start'),
     },
     handler: async () => (await import('../commands/with-file/cluster.js')).clusterInit,
   }),

@@ -1,22 +1,25 @@
 /** The rows of the commands that decide what may be signed: `pause`, `resume`, `state`, `store` and `recover`. */
 
-import { argument, flag, list, required, text } from './fields.js';
+import { argument, flag, list, required, restArguments, text } from './fields.js';
 import { command, operation } from './row.js';
 
 const CHAIN = argument('the chain');
+const MORE_CHAINS = restArguments('further chains');
 const ACCEPT_FLOOR = text('height', 'repeat the floor here to set it although the RPC endpoints contradict it');
 
-export function riskOfResume({ chainId }: { readonly chainId: string }): string {
-  return `The cluster will sign for ${chainId}. If another signer with this key still runs, or starts again, the validator can double sign and be slashed.`;
+export function riskOfResume(chainIds: readonly string[]): string {
+  return `The cluster will sign for ${chainIds.join(', ')}. If another signer with this key still runs, or starts again, the validator can double sign and be slashed.`;
 }
 
 export const SIGNING_ROWS = [
   operation({
     name: 'pause',
-    about: 'stop signing a chain, and print the state for another signer',
+    about: 'stop signing chains, and print the state for another signer',
     job: 'daily',
     example: 'pause my-chain-1',
     input: { chainId: CHAIN },
+    local: { moreChains: MORE_CHAINS, all: flag('every chain, in place of their names') },
+    usedWithFile: ['moreChains', 'all'],
     handler: async () => (await import('../commands/pause.js')).pause,
     isForOnCall: true,
     where: 'own',
@@ -27,14 +30,14 @@ export const SIGNING_ROWS = [
   }),
   operation({
     name: 'resume',
-    about: 'start signing a chain, after its other signer has stopped',
+    about: 'start signing chains, after their other signer has stopped',
     job: 'daily',
     example: 'resume my-chain-1 --state state.json',
     input: {
       chainId: CHAIN,
       state: text(
         'file',
-        "the stopped signer's state file. Without it or --floor, the command waits for blocks without that signer",
+        "the stopped signer's state file. Without it or --floor, the command reads it where cluster.yaml says, or waits for blocks without that signer",
         {
           isSentAsText: true,
         },
@@ -47,12 +50,15 @@ export const SIGNING_ROWS = [
       address: text('hex', "confirm the new address, if you have replaced the chain's key on purpose"),
     },
     local: {
+      moreChains: MORE_CHAINS,
+      all: flag('every chain that stands by or is paused, in place of their names'),
       givenAt: text('time', 'keep any pause that is later than this, such as 2027-01-04T12:00:00Z; default: now'),
     },
+    usedWithFile: ['moreChains', 'all'],
     handler: async () => (await import('../commands/resume.js')).resume,
     prepare: async () => (await import('../commands/with-file/prepare.js')).readState,
     where: 'own',
-    risk: riskOfResume,
+    asksItself: true,
     outdatesBackups: true,
     isUrgent: true,
   }),

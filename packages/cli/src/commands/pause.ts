@@ -6,6 +6,7 @@ import { decodeMarkRecord, formatHrs, type MarkRecord } from '@quorumsign/sign-s
 import type { CommandAnswer } from '../answer.js';
 import type { Input } from '../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../context.js';
+import { isMany } from '../many-chains.js';
 import { ask, ifStopped } from './ask-cosigner.js';
 
 /** The cosigner answers within 5 s, unless its disk is slow. */
@@ -13,10 +14,13 @@ const ANSWER_MS_MAX = 30_000;
 
 /** @throws Problem `REFUSED`, `ADMIN_SILENT`; and as `pauseHome` */
 export async function pause(
-  { chainId }: Input<'pause'>,
+  input: Input<'pause'>,
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<CommandAnswer> {
+  if (isMany(input))
+    return await (await import('./many-in-home.js')).manyInHome({ verb: 'pause', input }, pause, options, context);
+  const { chainId } = input;
   const asked = ask(options, '/pause', pausedSchema, { body: { chainId }, timeoutMs: ANSWER_MS_MAX });
   const paused = await asked.catch(ifStopped);
   if (paused === undefined) {

@@ -10,8 +10,10 @@ import type { CommandAnswer } from '../answer.js';
 import { riskOfResume } from '../command-table/signing.js';
 import type { Input } from '../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../context.js';
+import { assertFitsChains, isMany } from '../many-chains.js';
 import { ask } from './ask-cosigner.js';
 import { confirm } from './confirm.js';
+import { manyInHome } from './many-in-home.js';
 
 const WAITING = `Unless the cluster signs already, this waits for 2 to 20 blocks without a signature of this key.
 If the chain has halted without you, press Ctrl-C, and give the old signer's --state FILE.
@@ -24,6 +26,8 @@ export async function resume(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<CommandAnswer> {
+  assertFitsChains(flags);
+  if (isMany(flags)) return await manyInHome({ verb: 'resume', input: flags }, resume, options, context);
   const { floor: given, proof } = await givenClaim(flags, context);
   const { chainId, address } = flags;
   const givenMs = timeOf(flags.givenAt, context.givenMs);
@@ -36,7 +40,7 @@ export async function resume(
     neverSigned: flags.neverSigned || undefined,
     address,
   };
-  await confirm(chainId, riskOfResume(flags), options, context);
+  await confirm(chainId, riskOfResume([chainId]), options, context);
   if (waitsForBlocks(flags)) context.stderr.write(WAITING);
   const timeoutMs = QUIET_WAIT_MS_MAX + 30_000;
   const {

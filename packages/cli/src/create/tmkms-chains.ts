@@ -28,6 +28,21 @@ export interface TmkmsSource {
 
 /** @throws Problem `USAGE` */
 export function readTmkmsChains(text: string, source: TmkmsSource): ListedChain[] {
+  return parseTmkmsChains(text, source).map(({ state, ...chain }) => ({
+    ...chain,
+    // With an endpoint the chain stands by, and tmkms goes on. So its state of now is no floor.
+    state: source.hasRpc(chain.chainId) ? undefined : findState(chain.chainId, state, source),
+    floor: undefined,
+    neverSigned: false,
+    rpc: [],
+  }));
+}
+
+/** `state` is the path as tmkms has it. @throws Problem `USAGE` */
+export function parseTmkmsChains(
+  text: string,
+  source: Omit<TmkmsSource, 'hasRpc'>,
+): { chainId: string; key: string; state: string; node: string[] }[] {
   const { file, directory, workingDirectory = directory } = source;
   const found = schema.safeParse(parseToml(text, file));
   if (!found.success) {
@@ -49,24 +64,15 @@ export function readTmkmsChains(text: string, source: TmkmsSource): ListedChain[
     return {
       chainId,
       key: resolve(workingDirectory, keys[0]?.path ?? ''),
-      // With an endpoint the chain stands by, and tmkms goes on. So its state of now is no floor.
-      state: source.hasRpc(chainId) ? undefined : findState(chainId, state_file, source),
-      floor: undefined,
-      neverSigned: false,
+      // The default of tmkms.
+      state: state_file ?? `${chainId}_priv_validator_state.json`,
       node: validator.flatMap(({ chain_id, addr }) => (chain_id === chainId ? addr : [])),
-      rpc: [],
     };
   });
 }
 
 /** A stale state gives a floor that is too low. So its path is never guessed. */
-function findState(
-  chainId: string,
-  configured: string | undefined,
-  { directory, workingDirectory }: TmkmsSource,
-): string {
-  // The default of tmkms.
-  const named = configured ?? `${chainId}_priv_validator_state.json`;
+function findState(chainId: string, named: string, { directory, workingDirectory }: TmkmsSource): string {
   const path = resolve(workingDirectory ?? directory, named);
   const refuse = (problem: string): Error =>
     usageError(

@@ -17,7 +17,7 @@ import { givenActSchema } from '@quorumsign/home/history';
 import { z } from 'zod';
 import { height, statusSchema } from '../status/status-schema.js';
 import { revisionSchema, revisionsSchema } from './edits.js';
-import { horcruxStepSchema } from './horcrux.js';
+import { horcruxStepSchema } from './horcrux-step.js';
 
 const word = z.string().max(300);
 const pem = z.string().max(64 * 1024);

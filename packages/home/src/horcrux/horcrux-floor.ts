@@ -16,7 +16,7 @@ import { badFile } from '../files/problems.js';
 import { noTextFile, readTextFile } from '../files/text-file.js';
 import { readHorcruxHeight } from '../other-signers/horcrux-files.js';
 import { editHomeStore } from '../state/offline-store.js';
-import type { HorcruxHome } from './horcrux-home.js';
+import { type HorcruxHome, stateFilesOf } from './horcrux-home.js';
 
 const PID_FILE = 'horcrux.pid';
 const PID_BYTES_MAX = 64;
@@ -45,9 +45,7 @@ export async function horcruxFloor(
       'Horcrux left its PID file. It did not shut down cleanly, or this directory is an old copy, so its sign state may be behind. Give --floor HEIGHT, a height above the latest height of every node';
     throw badFile(path, problem);
   }
-  const files = ['share_sign_state', 'priv_validator_state'].map((name) =>
-    join(folder, 'state', `${chainId}_${name}.json`),
-  );
+  const files = stateFilesOf(folder, chainId);
   const heights: bigint[] = [];
   for (const file of files)
     await readHorcruxHeight(file).then(

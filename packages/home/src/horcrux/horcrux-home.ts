@@ -47,6 +47,12 @@ export async function openHorcruxHome(folder: string, keyDirectory: string | und
     if (isProblem(cause, 'command') && cause.cause === undefined) throw cause;
     throw badFile(path, `this directory has no configuration of Horcrux that can be read; ${WHERE}`, cause);
   });
+  return horcruxHomeOf(folder, text, keyDirectory);
+}
+
+/** @param text - of its `config.yaml`. @throws Problem `FILE` */
+export function horcruxHomeOf(folder: string, text: string, keyDirectory?: string): HorcruxHome {
+  const path = join(folder, 'config.yaml');
   const { keyDir, thresholdMode, signMode } = readConfig(path, text);
   const keys = keyDirectory ?? (keyDir ? resolve(folder, keyDir) : folder);
   if (signMode === 'single') {
@@ -90,7 +96,16 @@ function notHorcrux3(path: string, cause?: unknown): Problem {
 /** The chains of which there are shards. */
 export async function listShardChains({ keyDirectory }: Pick<HorcruxHome, 'keyDirectory'>): Promise<string[]> {
   const names = await readdir(keyDirectory).catch((): string[] => []);
-  return names.flatMap((name) => (name.endsWith(SHARD) ? name.slice(0, -SHARD.length) : [])).sort();
+  return names.flatMap((name) => chainOfShardFile(name) ?? []).sort();
+}
+
+export function chainOfShardFile(name: string): string | undefined {
+  return name.endsWith(SHARD) ? name.slice(0, -SHARD.length) : undefined;
+}
+
+/** The state of this machine's shard, and then that of the whole signatures. */
+export function stateFilesOf(folder: string, chainId: string): string[] {
+  return ['share_sign_state', 'priv_validator_state'].map((name) => join(folder, 'state', `${chainId}_${name}.json`));
 }
 
 /**

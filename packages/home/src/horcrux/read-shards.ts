@@ -74,7 +74,8 @@ function problemOf(shard: ReadShard, plan: WantedKey, before: readonly ReadShard
   return `this shard is of the validator ${addressOf(shard.groupKey)}, but ${first.file} is of ${addressOf(first.groupKey)}`;
 }
 
-function misfit(error: unknown, shards: readonly ReadShard[]): string {
+/** Why `groupOfPoints` has failed, in words. */
+export function misfit(error: unknown, shards: readonly Pick<ReadShard, 'identifier' | 'file'>[]): string {
   if (!(error instanceof FrostError)) throw error;
   const { detail } = error;
   const remedy =

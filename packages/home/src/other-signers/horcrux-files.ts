@@ -11,6 +11,7 @@ import { HEIGHT_MAX } from '../config/ranges.js';
 import { base64Bytes, jsonIn } from '../files/json.js';
 import { CHECK_THE_PATH, readSavedFile } from '../files/private-file.js';
 import { malformed } from '../files/problems.js';
+import { addressOf } from '../keystore/ed25519.js';
 import { type FileForm, formOf, wrongForm } from './file-forms.js';
 
 /**
@@ -43,14 +44,20 @@ export interface HorcruxShard {
 
 /** Reads `CHAIN_shard.json`. @throws Problem `key` */
 export async function readHorcruxShard(file: string): Promise<HorcruxShard> {
-  const content = await readSavedFile(file, false, CHECK_THE_PATH);
+  return parseHorcruxShard(file, await readSavedFile(file, false, CHECK_THE_PATH));
+}
+
+/** @param file - for messages. @param content - is wiped. @throws Problem `key` */
+export function parseHorcruxShard(file: string, content: Buffer): HorcruxShard {
   try {
     const found = formOf(content);
     if (found !== undefined && found !== 'horcruxShard')
       throw wrongForm(file, { expected: 'horcruxShard', found, remedy: SHARD_REMEDIES[found] ?? CHECK_THE_PATH });
     const shard = shardSchema.safeParse(jsonIn(String(content))).data;
     if (shard === undefined) throw damaged(file, 'one shard of a Horcrux key', 'copy it again, from its backup');
-    return { identifier: shard.id, groupKey: publicKeyIn(file, shard.pubKey), share: shard.privateShard };
+    const groupKey = publicKeyIn(shard.pubKey);
+    if (groupKey !== undefined) return { identifier: shard.id, groupKey, share: shard.privateShard };
+    throw new Problem('KEY_TYPE_UNSUPPORTED', 'this key is a shard of another key type', { place: file });
   } finally {
     content.fill(0);
   }
@@ -75,11 +82,16 @@ export async function readHorcruxHeight(file: string): Promise<bigint> {
   return height;
 }
 
-function publicKeyIn(file: string, base64: string): Uint8Array {
+/** @param pubKey - as in a shard. @returns the validator's address; undefined for another key type */
+export function shardAddress(pubKey: string): string | undefined {
+  const groupKey = publicKeyIn(pubKey);
+  return groupKey && addressOf(groupKey);
+}
+
+function publicKeyIn(base64: string): Uint8Array | undefined {
   const text = Buffer.from(base64, 'base64').toString('hex');
   const prefix = KEY_PREFIXES.find((each) => text.startsWith(each) && text.length === each.length + 64);
-  if (prefix !== undefined) return Uint8Array.from(Buffer.from(text.slice(prefix.length), 'hex'));
-  throw new Problem('KEY_TYPE_UNSUPPORTED', 'this key is a shard of another key type', { place: file });
+  return prefix === undefined ? undefined : Uint8Array.from(Buffer.from(text.slice(prefix.length), 'hex'));
 }
 
 function damaged(file: string, expected: string, remedy: string): Problem {

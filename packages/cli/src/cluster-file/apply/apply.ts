@@ -2,16 +2,19 @@
 
 import { refused } from '@quorumsign/base';
 import { receiverEntries } from '@quorumsign/home';
+import { NEW_KEY_AFTER_HORCRUX } from '../../create/readme-text.js';
 import type { ClusterContext } from '../context.js';
 import { assertNotInGit, ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses, withTokens } from '../file/load.js';
 import type { Keyring } from '../offline/keyring.js';
+import { shardOf } from '../plan/horcrux.js';
 import { opens, seals } from '../plan/offline.js';
 import { stepText } from '../plan/text.js';
 import { isRelayStep, type Plan, type Step } from '../plan/types.js';
 import { planWithRelays } from '../relays/plan/plan.js';
 import { Relays } from '../relays/relays.js';
 import { BACKUPS_MAX } from './backups.js';
+import { findHorcrux } from './horcrux.js';
 import { deleteOldBackups } from './old-backups.js';
 import { perform } from './perform.js';
 import { Session } from './session.js';
@@ -130,6 +133,8 @@ async function begin(
   session.reads = { offline: true, backups: true };
   session.keyring = keyring ?? session.keyring;
   await look();
+  const horcrux = await findHorcrux(session);
+  session.wanted = { ...session.wanted, horcrux };
   const certificates = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
   const planNow = (isLocked: boolean): Plan =>
     planWithRelays(
@@ -190,8 +195,10 @@ function closingNotes({ wanted, observed }: Session, done: readonly Step[]): str
   const notes: string[] = [];
   if (held.length > 0)
     notes.push(
-      `Not signed: ${held.join(', ')}. Stop any other signer, then run quorumsign resume CHAIN -f cluster.yaml`,
+      `Not signed: ${held.join(', ')}. Stop any other signer, then run quorumsign resume ${held.length > 1 ? '--all' : 'CHAIN'} -f cluster.yaml`,
     );
+  if (done.some((step) => step.kind === 'deal' && step.chainIds.some((chainId) => shardOf(wanted, chainId))))
+    notes.push(NEW_KEY_AFTER_HORCRUX);
   if (done.some(({ kind }) => kind === 'backup-key' || kind === 'seal'))
     notes.push(
       `Copy ${wanted.offline} and ${wanted.backups} to a second place, and keep the offline passphrase in a third. Without it, no backup opens`,

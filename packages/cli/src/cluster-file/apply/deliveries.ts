@@ -14,10 +14,12 @@ import {
 import { backupKeyProblem } from '@quorumsign/home/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { type Settings, serviceOf } from '../file/schema.js';
+import { isFromHorcrux } from '../plan/horcrux.js';
 import { owedKeys } from '../plan/keys.js';
 import { isWantedChange } from '../plan/members.js';
 import { emptySettings } from '../plan/settings.js';
 import type { Change, Epoch, MemberChange, Step } from '../plan/types.js';
+import { prepareShards } from './horcrux.js';
 import { issueCertificate, makeCa } from './offline.js';
 import type { Session } from './session.js';
 
@@ -27,6 +29,8 @@ interface Dealing {
   readonly epoch: Epoch;
   /** `address` is the one that the file had when it was first read. */
   readonly keys: readonly { keyId: string; keyFile: string | undefined; address: string | undefined }[];
+  /** The chains whose shares each machine takes from its Horcrux. */
+  readonly shards?: readonly string[];
   readonly homes?: readonly Settings[] | undefined;
 }
 
@@ -37,10 +41,11 @@ export function settingsText(settings: Settings): string {
 /** @throws as `deliver` */
 export async function deal(session: Session, { epoch, chainIds, homes }: StepOf<'deal'>): Promise<void> {
   const { chains, addresses } = session.wanted;
+  const shards = chainIds.filter((chainId) => isFromHorcrux(session.wanted, chainId));
   const keys = chains
-    .filter(({ chainId }) => chainIds.includes(chainId))
+    .filter(({ chainId }) => chainIds.includes(chainId) && !shards.includes(chainId))
     .map(({ chainId, keyFile }) => ({ keyId: chainId, keyFile, address: addresses.get(chainId) }));
-  await deliver(session, { epoch, keys, homes });
+  await deliver(session, { epoch, keys, shards, homes });
 }
 
 /**
@@ -62,11 +67,12 @@ export function assertNothingOwed({ observed: { seen } }: Session): void {
 }
 
 /** No machine uses what it gets before all have theirs. @throws Problem; Problem `key`, `certificate`, `machine` */
-export async function deliver(session: Session, { epoch, keys: files, homes }: Dealing): Promise<void> {
+export async function deliver(session: Session, { epoch, keys: files, shards = [], homes }: Dealing): Promise<void> {
   const { context, wanted, run } = session;
   assertNothingOwed(session);
   // The threshold is the file's. With one that a machine has named, a single share could be the key.
   const holders = { threshold: wanted.threshold, identifiers: epoch.members.map(({ identifier }) => identifier) };
+  const addShards = await prepareShards(session, epoch, shards);
   const dealt: DealtShares[] = [];
   try {
     for (const { keyId, keyFile, address } of files) {
@@ -75,14 +81,17 @@ export async function deliver(session: Session, { epoch, keys: files, homes }: D
       if (key.address !== address) throw refused(`${keyFile} has changed. Run this again`);
     }
     if (homes !== undefined && wanted.caKey === undefined) await makeCa(session);
-    for (const { name, identifier } of epoch.members) {
+    for (const member of epoch.members) {
+      const { name, identifier } = member;
       const settings = homes?.find(({ cosigner }) => cosigner === name);
       const home = settings && {
         files: { config: settingsText(settings), ...(await issueCertificate(session, name)) },
       };
       const backup = (settings ?? session.seen(name)?.settings)?.keys?.backup ?? [];
-      const keys = await packShares(dealt, identifier, { recipient: recipientOf(session, name), backup });
+      const lock = { recipient: recipientOf(session, name), backup };
+      const keys = await packShares(dealt, identifier, lock);
       await session.host(name).change({ do: 'deliver', run, delivery: { epoch, keys, home } });
+      await addShards(member, { ...lock, threshold: wanted.threshold });
     }
   } finally {
     destroyShares(dealt);

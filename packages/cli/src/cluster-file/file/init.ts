@@ -2,11 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
-import { Problem, refused } from '@quorumsign/base';
-import { configSchema, parseWritten } from '@quorumsign/home';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { Problem, refused, usageError } from '@quorumsign/base';
+import { CONFIG_BYTES_MAX, configSchema, parseWritten, readTextFile } from '@quorumsign/home';
 import { Document, isMap, isScalar, visit } from 'yaml';
 import { z } from 'zod';
+import { parseTmkmsChains } from '../../create/tmkms-chains.js';
 import type { ClusterContext } from '../context.js';
 import { Host } from '../machines/host.js';
 import { readReport } from '../observe.js';
@@ -37,9 +38,9 @@ const COMMENTS: Readonly<Record<string, string>> = {
   offline: "The cluster's CA (ca/) and the backup keys, sealed with the offline passphrase. Keep a copy elsewhere.",
   backups: 'A backup of each cosigner is fetched to here. Only its backup key opens it.',
   cosigners:
-    'address: where the other cosigners dial it. ssh: a login as root, or add "sudo: true".\nFor a new machine, change the entry to a new name, and add "replaces: OLD_NAME".',
+    'address: where the other cosigners dial it. ssh: a login as root, or add "sudo: true".\nFor a new machine, change the entry to a new name, and add "replaces: OLD_NAME".\nTo take over from Horcrux, add "horcrux: ITS_HOME" to each entry, and give the chains no keyFile.',
   chains:
-    'Entries as in quorumsign.yaml. A keyFile is split on this computer, and its chain stands by until\nyou resume it. For a new validator, write "key: generate" in its place.\nA new chain needs rpc, which shows a second signer, or "rpc: none".',
+    'Entries as in quorumsign.yaml. A keyFile is split on this computer, and its chain stands by until\nyou resume it. For a new validator, write "key: generate" in its place.\nA new chain needs rpc, which shows a second signer, or "rpc: none".\noldSigner: where resume reads the state of the signer that has the key now.',
   relays:
     'A relay runs on the machine of a node, and keeps it voting when a cosigner loses its power.\naddress: where the cosigners dial it. node: the priv_validator_laddr that you will give the node.\nFor a node without a relay, give its chain: nodes: [{ address: "tcp://HOST:26659" }]',
   notify:
@@ -53,6 +54,9 @@ export interface InitRequest {
   /** How each cosigner of a running cluster is reached. Empty: the file is an example. */
   readonly from: readonly Omit<CosignerEntry, 'address'>[];
   readonly sshConfig?: string | undefined;
+  /** A tmkms.toml, whose chains the example gets, and the directory in which tmkms runs. */
+  readonly tmkms?: string | undefined;
+  readonly tmkmsDir?: string | undefined;
 }
 
 interface Found {
@@ -66,12 +70,13 @@ interface Found {
 export async function initFile(context: ClusterContext, request: InitRequest): Promise<void> {
   const { file, version, from } = request;
   if (existsSync(file)) throw new Problem('WOULD_OVERWRITE', `${file} exists`);
+  const moved = await chainsOfTmkms(request);
   const sshConfig = request.sshConfig && resolve(request.sshConfig);
   const hosts = from
     .map((way) => ({ ...way, address: '' }))
     .map((entry) => new Host(entry, context.connect(entry, { sshConfig })));
   const [first, ...more] = await Promise.all(hosts.map(read));
-  const { cluster, threshold, ...rest } = first === undefined ? example() : describe(first, more);
+  const { cluster, threshold, ...rest } = first === undefined ? { ...example(), ...moved } : describe(first, more);
   const isInstalled = rest.cosigners.some(({ ssh, home }) => ssh && !home);
   const release = isInstalled ? `release/quorumsign-${version}-linux-x64.tar.gz` : undefined;
   const text = render({ cluster, threshold, release, sshConfig, offline: 'offline', backups: 'backups', ...rest });
@@ -97,6 +102,8 @@ export async function initFile(context: ClusterContext, request: InitRequest): P
 function example(): ClusterFile {
   const chainId = 'my-chain-1';
   const relayed = { chainId, address: 'node.example:26670', node: 'tcp://127.0.0.1:26669' };
+  const oldSigner = { ssh: 'root@node.example', state: '/home/node/.node/data/priv_validator_state.json' };
+  const rpc = ['http://node.example:26657', 'https://rpc.example'];
   return {
     cluster: 'my-cluster',
     threshold: 2,
@@ -105,12 +112,28 @@ function example(): ClusterFile {
       address: `${name}.example:7070`,
       ssh: `root@${name}.example`,
     })),
-    chains: [
-      { chainId, keyFile: 'priv_validator_key.json', rpc: ['http://node.example:26657', 'https://rpc.example'] },
-    ],
+    chains: [{ chainId, keyFile: 'priv_validator_key.json', oldSigner, rpc }],
     relays: [{ name: 'sentry', ssh: 'root@node.example', chains: [relayed] }],
     notify: { slack: 'notify/slack', heartbeat: 'notify/heartbeat' },
   };
+}
+
+/** The entries get no `rpc`, so `apply` asks for it. The cosigners dial the nodes as tmkms does. */
+async function chainsOfTmkms({ tmkms: file, tmkmsDir, from }: InitRequest): Promise<Partial<ClusterFile>> {
+  if (file === undefined && tmkmsDir !== undefined) throw usageError('--tmkms-dir needs --tmkms');
+  if (file === undefined) return {};
+  if (from.length > 0) throw usageError('--tmkms is for a new cluster. Leave out --ssh, --pod and --local');
+  const source = { file, directory: dirname(file), workingDirectory: tmkmsDir };
+  const listed = parseTmkmsChains(await readTextFile(file, CONFIG_BYTES_MAX), source);
+  const chains = listed.map(({ chainId, key: keyFile, state, node }) => {
+    if (!isAbsolute(state) && !isAbsolute(tmkmsDir ?? ''))
+      throw usageError(
+        `The state of ${chainId}, ${state}, is a relative path. Give --tmkms-dir DIR, the whole path of the directory in which tmkms runs`,
+      );
+    const oldSigner = { ssh: 'root@tmkms.example', state: resolve(tmkmsDir ?? '', state) };
+    return { chainId, keyFile, oldSigner, nodes: node.map((address) => ({ address })) };
+  });
+  return { chains, relays: undefined };
 }
 
 async function read(host: Host): Promise<Found> {

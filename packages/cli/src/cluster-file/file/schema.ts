@@ -15,6 +15,7 @@ import {
   thresholdProblem,
   typedNameProblem,
 } from '@quorumsign/home';
+import type { HorcruxHome } from '@quorumsign/home/horcrux';
 import { z } from 'zod';
 import { entryProblems } from '../relays/plan/entry.js';
 import { relay } from '../relays/schema.js';
@@ -38,6 +39,18 @@ const chain = shape.chains.element.omit({ floor: true, standBy: true, nextKey: t
   rpc: rpcOrNone.optional().describe('A list of RPC endpoints, or none. A new chain needs one of the two'),
 });
 
+/** The login, or sudo, decides where another path would start. */
+const wholePath = argument.regex(/^\//, 'give the whole path on that machine, which begins with /');
+
+/** Where a chain's key comes from. No cosigner gets this. */
+const origin = {
+  keyFile: argument.optional().describe('An existing key, which is split on this computer'),
+  oldSigner: z
+    .strictObject({ ssh: destination.describe('Its login'), sudo, state: wholePath.describe('Its state file') })
+    .optional()
+    .describe('The machine of the node with the key file, or of tmkms. resume reads the state there'),
+};
+
 const cosigner = z.strictObject({
   name: cosignerName.describe('A name that no former member has had'),
   address: peerAddress.describe('Where the other cosigners dial this one'),
@@ -51,6 +64,7 @@ const cosigner = z.strictObject({
   home: argument
     .optional()
     .describe('An existing home that you start yourself. Log in as its owner, with the command in the PATH'),
+  horcrux: wholePath.optional().describe('The home of Horcrux on its machine. Its shards become the key shares'),
   replaces: cosignerName.optional().describe('The member that leaves for this one'),
   release: release.optional().describe('Its own archive'),
   settings: settings.optional().describe('Its own settings'),
@@ -85,10 +99,7 @@ const fields = z.strictObject({
     .array(cosigner)
     .min(2, 'give at least 2 cosigners')
     .max(COSIGNERS_MAX, `a cluster has at most ${COSIGNERS_MAX} cosigners`),
-  chains: z
-    .array(chain.extend({ keyFile: argument.optional().describe('An existing key, which is split on this computer') }))
-    .min(1, 'give at least one chain')
-    .max(CHAINS_MAX),
+  chains: z.array(chain.extend(origin)).min(1, 'give at least one chain').max(CHAINS_MAX),
   settings: settings.optional(),
   notify: shape.notify.describe('Where incidents are sent. Its files are on this computer, and apply copies them'),
   relays: z.array(relay).optional().describe("Each runs on a node's machine"),
@@ -118,6 +129,7 @@ export const clusterSchema = fields.superRefine((file, context) => {
     const { name, address, ssh, kubectl, local, home, chains = {} } = entry;
     const path = ['cosigners', at];
     if ([ssh, kubectl, local].filter(Boolean).length !== 1) add(path, 'give one of ssh, kubectl and local');
+    if (kubectl && entry.horcrux) add(path, 'a pod cannot read the files of Horcrux. Move to machines with ssh first');
     if (leaving.includes(name)) add(path, `${name} is also replaced or removed. Take one of the two out`);
     const machine = JSON.stringify([ssh, kubectl && name, home]);
     for (const [what, value] of Object.entries({ name, address, machine })) {
@@ -155,6 +167,20 @@ export interface OfflineFile {
   readonly isSealed: boolean;
 }
 
+/** What is public of a shard. A damaged file may lack a part. */
+export interface FoundShard {
+  readonly chainId: string;
+  readonly identifier: number | undefined;
+  readonly address: string | undefined;
+}
+
+/** The Horcrux on a cosigner's machine. It has either a `home` or a `problem`. */
+export interface FoundHorcrux {
+  readonly home?: HorcruxHome;
+  readonly problem?: string;
+  readonly shards: readonly FoundShard[];
+}
+
 /** The file with absolute paths, and what lies beside it on this computer. */
 export interface Wanted extends ClusterFile {
   readonly offline: string;
@@ -180,6 +206,8 @@ export interface Wanted extends ClusterFile {
   readonly tokens?: readonly ({ readonly service: Service } & ({ digest: string } | { problem: string }))[];
   /** The cosigners whose key shares are in the clear. */
   readonly hasClearShares?: readonly string[];
+  /** By cosigner: what its machine has shown of Horcrux in this run. */
+  readonly horcrux?: ReadonlyMap<string, FoundHorcrux>;
   /** By relay: the id that its machine has named in this run. */
   readonly relayIds?: ReadonlyMap<string, string>;
 }

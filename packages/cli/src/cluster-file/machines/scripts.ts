@@ -4,6 +4,7 @@
  * comes as an argument. Each can be repeated after a kill.
  */
 
+import { OLD_SIGNER_SCRIPTS } from './old-signer-scripts.js';
 import { CREDENTIAL_STATE, SECRET_SCRIPTS } from './secret-scripts.js';
 import { PROGRAM, SERVICE, SERVICE_HOME, UNIT } from './service.js';
 
@@ -45,6 +46,7 @@ export const SCRIPTS = {
   install: installScript(SERVICE, SERVICE_HOME),
 
   ...SECRET_SCRIPTS,
+  ...OLD_SIGNER_SCRIPTS,
 
   /** The input has all lines of `onCall`. Every other line stays, and the file is never seen half written. */
   'on-call': `${AUTHORIZED_KEYS}

@@ -1,10 +1,11 @@
 /** An operation that the operator has given with the cluster's file, and how it runs on one machine. */
 
-import { refused, shellWord } from '@quorumsign/base';
+import { refused } from '@quorumsign/base';
 import { parseDurationMs } from '@quorumsign/home';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { type Input, type Operation, type OperationName, rowOf } from '../../command-table/table.js';
 import type { Session } from '../apply/session.js';
+import type { ClusterContext } from '../context.js';
 import type { Asked } from '../machines/host.js';
 import { NO_ANSWER } from '../machines/machine.js';
 import type { Seen } from '../plan/types.js';
@@ -36,6 +37,8 @@ export interface OperationRequest<Name extends OperationName = OperationName> ex
 
 export interface Answer extends Asked {
   readonly name: string;
+  /** Of `pause` and `resume`, which have an answer for each chain. */
+  readonly chainId?: string;
   /** The operator wants the whole command to end. */
   readonly isInterrupted?: boolean;
   /** In place of the result, for a pause whose homes were counted on this computer. */
@@ -46,6 +49,8 @@ export interface RunOnOptions {
   readonly output?: OperationRequest['output'];
   /** In place of telling the operator the machine's warnings and progress. */
   readonly onSays?: (text: string) => void;
+  /** Cancels the operation. */
+  readonly signal?: AbortSignal;
 }
 
 /** For an operation that changes nothing. A signal ends this process at once. */
@@ -53,7 +58,7 @@ export async function readOn(
   session: Session,
   name: string,
   operation: Operation,
-  { output = 'json', ...options }: RunOnOptions & { readonly signal?: AbortSignal; readonly timeoutMs?: number } = {},
+  { output = 'json', ...options }: RunOnOptions & { readonly timeoutMs?: number } = {},
 ): Promise<Answer> {
   if (session.observed.away.some((each) => each.name === name))
     return { name, code: NO_ANSWER, text: '', fate: 'has not begun there' };
@@ -77,12 +82,23 @@ export async function runOn(
     context.tell(
       `!! Ctrl-C will NOT stop this command on ${name}, because its login is very slow, or holds input back`,
     );
+  const run = async (signal: AbortSignal): Promise<Answer> => {
+    const answer = await readOn(session, name, operation, { ...options, signal });
+    if (answer.fate !== undefined) context.tell(`!! No result from ${name}: ${operation.do} ${answer.fate}`);
+    return { ...answer, ...(signal.aborted && { isInterrupted: true }) };
+  };
+  return await (options.signal ? run(options.signal) : untilStopped(context, run));
+}
+
+/** While `work` runs, Ctrl-C or a closed terminal aborts its signal, and does not end this process. */
+export async function untilStopped<T>(context: ClusterContext, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const stop = new AbortController();
   const listeners = [context.onStop?.(() => stop.abort()), context.onHangup?.(() => stop.abort())];
-  const answer = await readOn(session, name, operation, { ...options, signal: stop.signal });
-  for (const remove of listeners) remove?.();
-  if (answer.fate !== undefined) context.tell(`!! No result from ${name}: ${operation.do} ${answer.fate}`);
-  return { ...answer, ...(stop.signal.aborted && { isInterrupted: true }) };
+  try {
+    return await work(stop.signal);
+  } finally {
+    for (const remove of listeners) remove?.();
+  }
 }
 
 /** This cosigner has done its part, and too few others have. */
@@ -92,11 +108,6 @@ export function isUnconfirmed({ refusal }: Answer): boolean {
 
 export function isUnclear({ code }: Answer): boolean {
   return !CLEAR_ENDS.includes(code);
-}
-
-/** A pause also ends a resume that still waits, because that one is for the hold before it. */
-export function pauseFirst({ operation, file }: OperationRequest<'resume'>): string {
-  return `Start no other signer before this has succeeded: quorumsign pause ${shellWord(operation.chainId)} -f ${shellWord(file)}`;
 }
 
 /** The cosigners that know most come first. */

@@ -12,7 +12,7 @@ import { identityProblems } from '../plan/refusals.js';
 import { recover } from '../recover/recover.js';
 import { offlineFindings, withCredential } from './doctor.js';
 import { history } from './history.js';
-import { pause, resume } from './holds.js';
+import { pauseChains, resume } from './holds.js';
 import { generateKey, makeNextKey, refresh, removeKey } from './keys.js';
 import { type Answer, best, type OperationRequest, readOn, runOn } from './request.js';
 import { reset } from './reset.js';
@@ -21,7 +21,7 @@ import { watcher } from './watch.js';
 /** A hung machine delays an urgent operation by this. */
 const PATIENCE_MS = 2000;
 
-/** @returns a list if every machine has its own answer; undefined if it has shown its answers itself */
+/** @returns a list if every machine, or every chain, has its own answer; undefined if it has shown its answers itself */
 type Runner<Name extends OperationName = OperationName> = (
   session: Session,
   request: OperationRequest<Name>,
@@ -33,7 +33,7 @@ const OWN_RUNNERS: { readonly [Name in OwnOperationName]: Runner<Name> } = {
   history,
   'backup create': backUp,
   'state reset': reset,
-  pause,
+  pause: pauseChains,
   resume,
   'keys generate': generateKey,
   'keys refresh': refresh,

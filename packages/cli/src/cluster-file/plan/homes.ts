@@ -2,7 +2,8 @@
 
 import { passphraseCommandFor, serviceOf } from '../file/schema.js';
 import { newChainProblems } from './endpoints.js';
-import { dealText, keyProblem } from './keys.js';
+import { inShardOrder } from './horcrux.js';
+import { dealText, keyProblems } from './keys.js';
 import { GIVE_PASSPHRASE } from './offline.js';
 import { sharesCa } from './refusals.js';
 import { firstEpoch, firstSettings, settingsFor } from './settings.js';
@@ -55,9 +56,10 @@ export function planNewCluster(draft: Draft): void {
       'Only machines with systemd get their first homes from this file. Use quorumsign cluster create, start the cosigners, and write their file with quorumsign cluster init --local or --pod',
     );
   const chainIds = wanted.chains.flatMap(({ chainId, key, keyOf }) => (key || keyOf ? [] : chainId));
-  refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []), ...newChainProblems(wanted, []));
-  const epoch = firstEpoch(wanted);
-  const homes = wanted.cosigners.map((entry) => firstSettings(wanted, entry, chainIds));
+  const numbered = inShardOrder(wanted);
+  const epoch = firstEpoch(numbered);
+  refusals.push(...keyProblems(wanted, epoch, chainIds), ...newChainProblems(wanted, []));
+  const homes = wanted.cosigners.map((entry) => firstSettings(numbered, entry, chainIds));
   const text = ['make the CA, and give each cosigner its home', ...dealText(wanted, chainIds)].join('\n');
   planSecrets(draft, seen);
   steps.push({ kind: 'deal', name: '', text, epoch, chainIds, homes });

@@ -4,19 +4,27 @@
  */
 
 import type { Wanted } from '../file/schema.js';
+import { isFromHorcrux, shardOf, shardProblems } from './horcrux.js';
 import { awaitedOfAll, hasWholeQuorum } from './quorum.js';
 import { isSameEpoch } from './refusals.js';
 import type { Draft, Epoch, Seen, Step } from './types.js';
 import { isPlanned } from './types.js';
 
-export function keyProblem({ addresses, chains }: Wanted, chainId: string): string | undefined {
-  if (addresses.has(chainId)) return undefined;
-  const file = chains.find((each) => each.chainId === chainId)?.keyFile;
-  return `The cluster has no key of ${chainId}. ${file === undefined ? 'Give its keyFile, or key: generate' : `${file} is missing`}`;
+export function keyProblems(wanted: Wanted, epoch: Epoch, chainIds: readonly string[]): string[] {
+  return chainIds.flatMap((chainId) => {
+    if (wanted.addresses.has(chainId)) return [];
+    if (isFromHorcrux(wanted, chainId)) return shardProblems(wanted, epoch, chainId);
+    const file = wanted.chains.find((each) => each.chainId === chainId)?.keyFile;
+    return `The cluster has no key of ${chainId}. ${file === undefined ? 'Give its keyFile, or key: generate' : `${file} is missing`}`;
+  });
 }
 
-export function dealText({ addresses }: Wanted, chainIds: readonly string[]): string[] {
-  return chainIds.map((chainId) => `split the key of ${chainId} (${addresses.get(chainId)}), which begins in standby`);
+export function dealText(wanted: Wanted, chainIds: readonly string[]): string[] {
+  return chainIds.map((chainId) =>
+    isFromHorcrux(wanted, chainId)
+      ? `take over Horcrux's shards of ${chainId} (${shardOf(wanted, chainId)?.address}), which begins in standby`
+      : `split the key of ${chainId} (${wanted.addresses.get(chainId)}), which begins in standby`,
+  );
 }
 
 export function acceptShares(name: string): Step {
@@ -79,7 +87,7 @@ export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine
     later.push(`The key of ${chainIds.join(', ')} is split when one run reaches every cosigner`);
     return keysOf;
   }
-  refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []));
+  refusals.push(...keyProblems(wanted, epoch, chainIds));
   const names = seen.map(({ name }) => name);
   const behind = seen.find((each) => !isSameEpoch(each.epoch, epoch));
   const waitsFor = awaitedOfAll(draft, names) ?? (behind && `${behind.name} to reach epoch ${epoch.number}`);

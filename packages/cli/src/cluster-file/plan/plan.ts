@@ -12,6 +12,7 @@ import { lastApplyOf, refuseGoingBack } from './edits.js';
 import { newChainProblems } from './endpoints.js';
 import { fitnessProblems, isLost, planCredential } from './fitness.js';
 import { acceptHome, awaitsFirstHome, lacksBackupKey, planNewCluster, planPin, startStep } from './homes.js';
+import { planLeftBehind } from './horcrux.js';
 import { acceptShares, keysThen, planDelivered, planGenerated, planKeys, planOtherKeys } from './keys.js';
 import { planMembers } from './members.js';
 import { planNotify } from './notify.js';
@@ -102,6 +103,7 @@ function planSteps(draft: Draft): void {
   for (const machine of seen) planOnCall(draft, machine);
   planGenerated(draft);
   planOtherKeys(draft);
+  planLeftBehind(draft);
   for (const machine of seen) planStillSigned(draft, machine);
   for (const machine of seen) planBackup(draft, machine);
   draft.later.push(...seen.flatMap((machine) => notDestroyedText(machine) ?? []));

@@ -25,18 +25,20 @@ export function settingsFor(
   const backupKeys = [keys.backup, present.keys?.backup].find((list) => list?.length) ?? [...made];
   // A home with key shares in the clear takes a backup key only beside this setting.
   const needsSetting = wanted.hasClearShares?.includes(entry.name) && backupKeys.length > 0;
-  const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
-    const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
-    const rpc = endpointsFor(givenEndpoints(shared, entry), listed?.rpc);
-    const chain = withRelays(wanted, entry, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
-    if (listed !== undefined) {
-      const { floor, standBy, nextKey } = listed;
-      return [{ ...chain, floor, standBy, nextKey }];
-    }
-    // Another signer may have any key that exists, also that of an entry which comes back.
-    if (keyed.includes(chain.chainId) || chain.keyOf !== undefined) return [{ ...chain, standBy: true }];
-    return chain.key === 'generate' ? [chain] : [];
-  });
+  const chains = wanted.chains.flatMap(
+    ({ keyFile: _keyFile, oldSigner: _oldSigner, ...shared }): Settings['chains'] => {
+      const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
+      const rpc = endpointsFor(givenEndpoints(shared, entry), listed?.rpc);
+      const chain = withRelays(wanted, entry, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
+      if (listed !== undefined) {
+        const { floor, standBy, nextKey } = listed;
+        return [{ ...chain, floor, standBy, nextKey }];
+      }
+      // Another signer may have any key that exists, also that of an entry which comes back.
+      if (keyed.includes(chain.chainId) || chain.keyOf !== undefined) return [{ ...chain, standBy: true }];
+      return chain.key === 'generate' ? [chain] : [];
+    },
+  );
   return {
     ...{ cluster, cosigner, threshold, cosigners },
     ...given,

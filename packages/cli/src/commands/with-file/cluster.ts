@@ -24,7 +24,7 @@ export async function clusterInit(
   _options: GlobalOptions,
   context: CommandContext,
 ): Promise<CommandAnswer> {
-  const { file, sudo, sshConfig } = flags;
+  const { file, sudo, sshConfig, tmkms, tmkmsDir } = flags;
   const from = [
     ...flags.ssh.map((ssh) => ({ name: ssh, ssh, ...(sudo && { sudo }) })),
     ...flags.local.map((home) => ({ name: home, local: true as const, home: resolve(home) })),
@@ -34,7 +34,7 @@ export async function clusterInit(
       return { name, kubectl: { namespace } };
     }),
   ];
-  await initFile(clusterContext(context), { file, version: VERSION, from, sshConfig });
+  await initFile(clusterContext(context), { file, version: VERSION, from, sshConfig, tmkms, tmkmsDir });
   const text = `Wrote ${file}. ${from.length === 0 ? 'Edit' : 'Read'} it, and then run quorumsign cluster apply`;
   return { json: { file }, text };
 }

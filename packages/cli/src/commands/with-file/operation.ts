@@ -11,6 +11,7 @@ import { type Values, withDefaults } from '../../command-table/fields.js';
 import { fieldsOf, type OnFile, type Row } from '../../command-table/row.js';
 import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
 import { checkFailed } from '../../errors.js';
+import { isMany, manyAnswer, replyOfAnswer } from '../../many-chains.js';
 import { confirm } from '../confirm.js';
 import { pausedAnswer } from '../pause.js';
 import { clearScreen, watch } from '../repeat.js';
@@ -33,12 +34,21 @@ export async function onMachines(
     only,
     output: options.output,
     approve: async (cluster, risk = row.risk?.(operation)) => {
-      if (risk !== undefined)
-        await confirm(('chainId' in operation && operation.chainId) || cluster, risk, globals, context);
+      const chainId = 'chainId' in operation && !isMany(given) && operation.chainId;
+      if (risk !== undefined) await confirm(chainId || cluster, risk, globals, context);
     },
     repeat: isWatching ? (draw) => watch(context, draw) : undefined,
     show: (answers, isEach) => {
       if (isWatching) clearScreen(context);
+      if (isMany(given)) {
+        const replies = answers.map((each) => ({
+          ...each,
+          ...(each.paused && replyOfAnswer(pausedAnswer(each.paused))),
+        }));
+        const answer = manyAnswer(row.name, replies);
+        exitCode = answer.exitCode ?? EXIT_OK;
+        return printAnswer(context, options, answer);
+      }
       if (answers[0]?.paused) return printAnswer(context, options, pausedAnswer(answers[0].paused));
       const errors = operation.do === 'doctor' ? showFindings(answers, options, context) : 0;
       if (operation.do !== 'doctor') show(answers, isEach, options, context);
@@ -55,8 +65,8 @@ export async function operationOf(row: Row, given: Values): Promise<Pick<Operati
   const texts = (await (await row.prepare?.())?.(input)) ?? {};
   const sent = Object.entries(row.input ?? {}).map(([key, field]) => [key, (field.isSentAsText ? texts : given)[key]]);
   const values = Object.fromEntries(sent.filter(([, value]) => value !== undefined));
-  // Each machine would refuse it too, but only after the question.
-  fieldsSchemaOf(row).parse(values);
+  // Each machine would refuse it too, but only after the question. With --all, the machines name the chains.
+  fieldsSchemaOf(row).parse(isMany(given) ? { chainId: '', ...values } : values);
   return { operation: { do: row.name, ...values }, input };
 }
 

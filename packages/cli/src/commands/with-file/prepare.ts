@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { usageError } from '@quorumsign/base';
 import { EXPORTED_STATE_FILE } from '@quorumsign/daemon/apply';
 import { readTextFile, type SeedSource, sealedSeedText } from '@quorumsign/home';
+import { assertFitsChains } from '../../many-chains.js';
 
 const STATE_BYTES_MAX = 1024 * 1024;
 
@@ -13,7 +14,9 @@ const STATE_BYTES_MAX = 1024 * 1024;
  *
  * @throws Problem `USAGE`, `FILE`
  */
-export async function readState({ state: file }: { readonly state: string | undefined }): Promise<{ state?: string }> {
+export async function readState(input: { readonly state: string | undefined }): Promise<{ state?: string }> {
+  assertFitsChains(input);
+  const { state: file } = input;
   if (file === undefined) return {};
   const text = await readTextFile(file, STATE_BYTES_MAX);
   for (const up of ['..', '../..', '../../..'])
