@@ -26,13 +26,10 @@ function actsIn(directory) {
 it('a peer cannot name another as the source of an act, or fill the disk, or silence the others', async () => {
   using directory = folder();
   const { acts } = actsIn(directory.path);
-  for (let id = 0; id < 100; id++) await acts.hear('beta', { act: act(id), sends: false });
+  for (let id = 0; id < 300; id++) await acts.hear('beta', { act: act(id % 2), sends: false });
   await expect(acts.hear('beta', { act: act(100), sends: false })).rejects.toThrow('too many');
   await acts.hear('gamma', { act: act(101), sends: false });
-  expect((await recentActs(directory.path, '')).map(({ through }) => through)).toEqual([
-    ...Array(100).fill('beta'),
-    'gamma',
-  ]);
+  expect((await recentActs(directory.path, '')).map(({ through }) => through)).toEqual(['beta', 'beta', 'gamma']);
 });
 
 it('an act that the disk does not take still reaches the others and the receivers, once', async () => {

@@ -11,7 +11,7 @@ import { type Input, rowOf } from '../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../context.js';
 import { exitCodeOf, refusalOf } from '../errors.js';
 import { parseJson, type Reply, type Request } from './messages.js';
-import { assertAsksForChannel, performOnCall } from './on-call.js';
+import { assertAsksForChannel, guardOnCall } from './on-call.js';
 import { serve } from './serve.js';
 
 /** The first home of the largest cluster has a few megabytes. */
@@ -31,6 +31,7 @@ export function clusterServe(
   context: CommandContext,
 ): Promise<never> {
   if (onCall !== undefined) assertAsksForChannel(context);
+  const guard = onCall === undefined ? undefined : guardOnCall(onCall, context);
   const caller = context.caller?.();
   if (caller === undefined) throw usageError('cluster serve needs a process of its own');
   return new Promise(() =>
@@ -41,7 +42,7 @@ export function clusterServe(
       every: context.every,
       perform: (request, say, givenMs) => {
         const run = (allowed: Request): Promise<Reply> => perform(allowed, say, home, { ...context, givenMs });
-        return onCall === undefined ? run(request) : performOnCall(onCall, request, context, run);
+        return guard === undefined ? run(request) : guard(request, run);
       },
     }),
   );

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { MockChain, MockEndpoint } from '../../../../test/support/mock-rpc.mjs';
-import { performOnCall } from '../../src/channel/on-call.js';
+import { guardOnCall } from '../../src/channel/on-call.js';
 import { perform } from '../../src/channel/perform.js';
 import { run } from '../../src/program.js';
 import { testContext } from '../context.js';
@@ -82,7 +82,8 @@ it('a key of onCall pauses many, and each pause leaves its act', async () => {
   const { connect } = lab.context;
   lab.context.connect = (entry, wanted) => {
     const [home, context] = [lab.cluster.home(entry.name), testContext(undefined)];
-    const call = (request) => performOnCall('dana', request, context, (each) => perform(each, () => {}, home, context));
+    const guard = guardOnCall('dana', context);
+    const call = (request) => guard(request, (each) => perform(each, () => {}, home, context));
     return { ...connect(entry, wanted), open: async () => ({ call, close: () => {} }) };
   };
   const answers = await give(lab, 'pause', { chainId: 'a-1', moreChains: ['b-1', 'c-1'] }).finally(() => {

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { actOf } from '../../src/acts.js';
-import { performOnCall } from '../../src/channel/on-call.js';
+import { guardOnCall } from '../../src/channel/on-call.js';
 import { perform } from '../../src/channel/perform.js';
 import { leave } from '../../src/cluster-file/operations/leave.js';
 import { planText } from '../../src/cluster-file/plan/text.js';
@@ -169,10 +169,9 @@ describe('two laptops', () => {
 });
 
 describe('an on-call key', () => {
-  const ask = (request) => {
-    const there = testContext(undefined);
-    return performOnCall('carol', request, there, (each) => perform(each, () => {}, lab.cluster.home('beta'), there));
-  };
+  const there = testContext(undefined);
+  const guard = guardOnCall('carol', there);
+  const ask = (request) => guard(request, (each) => perform(each, () => {}, lab.cluster.home('beta'), there));
 
   it('gets a report without the settings, and takes no lease', async () => {
     const { result } = await ask({ part: { do: 'report' } });
@@ -182,10 +181,11 @@ describe('an on-call key', () => {
     expect(existsSync(join(lab.cluster.home('beta'), 'apply.lock'))).toBe(false);
   });
 
-  it('cannot pause under another name, or without an entry', async () => {
-    const act = { ...(await actsOn('beta')).at(-1), urgency: 'silent' };
-    await ask({ operation: { do: 'pause', chainId: 'main-1' }, output: 'json', act });
-    expect(await lastOnEach()).toMatchObject(Array(3).fill({ by: 'carol, on call', what: 'pause main-1' }));
+  it('cannot pause under another name, or without an entry, and gives one message for many chains', async () => {
+    const act = { ...(await actsOn('beta')).at(-1), what: 'pause --all', urgency: 'silent' };
+    for (const _chain of [1, 2]) await ask({ operation: { do: 'pause', chainId: 'main-1' }, output: 'json', act });
+    const entry = { by: 'carol, on call', what: 'pause main-1, as a part of pause --all' };
+    expect((await actsOn('gamma')).slice(-2)).toMatchObject([entry, entry]);
     await expect.poll(messages).toHaveLength(1);
   });
 });

@@ -14,8 +14,8 @@ import { encodeMessage } from '../peer-questions/question-format.js';
 const PEER_MS_MAX = 1000;
 /** So long a command waits for its message. One that wakes may stop the cosigners next, so it waits to the end. */
 const MESSAGE_MS_MAX = { silent: 0, message: 1000, wakes: 12_000 };
-/** A Byzantine member must not fill the disks of the others. */
-const HOURLY_MAX = 100;
+/** A Byzantine member must not fill the disks of the others. An on-call key leaves an act for each chain. */
+const HOURLY_MAX = 300;
 const HOUR_MS = 3_600_000;
 
 const questionSchema = z.object({ act: actSchema, sends: z.boolean() });
