@@ -22,7 +22,7 @@ export async function previousRelease({ hosts, state, releases, archive }) {
   ]) {
     const { code, all } = await operator.run([...command, ...FILE]);
     notEqual(code, 0, all);
-    match(all, /alpha: Its release is older than 0\.4\.0/);
+    match(all, /alpha[\w, ]*: Its release is older than 0\.4\.0/);
   }
   for (const { version, chains } of await cluster.statuses())
     deepEqual([version, chains[0].pause?.cause], ['0.3.0', 'standby']);

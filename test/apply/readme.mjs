@@ -10,6 +10,7 @@ import { parse } from 'yaml';
 import { Procedure } from '../manual/procedures.mjs';
 import { run } from '../support/chain/net.mjs';
 import { configure } from '../support/chain/settings.mjs';
+import { root } from '../support/cluster.mjs';
 import { blocksOf } from '../support/pages.mjs';
 import { OWN_ADDRESS, until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
@@ -57,7 +58,7 @@ async function move({ net, hosts, state, archive }, receiver, called) {
   writeFileSync(here('cluster.yaml'), text.replaceAll('my-chain-1', chainId).replaceAll('10.0.1.9', host));
   operator.edit((file) => {
     Object.assign(file, { release: archive, sshConfig: hosts.sshConfig, cosigners: entries.slice(0, 3) });
-    file.relays[0].ssh = entries[3].ssh;
+    Object.assign(file.relays[0], { ssh: entries[3].ssh, host });
     file.chains[0].oldSigner.ssh = entries[3].ssh;
     // The second one is a provider's.
     file.chains[0].rpc.pop();
@@ -80,7 +81,9 @@ async function move({ net, hosts, state, archive }, receiver, called) {
   const last = await height();
   await net.end('readme');
   match(await operator.types(...resume), /The old signer on root@sentry has stopped at height/);
-  configure(config, { priv_validator_laddr: parse(text).relays[0].chains[0].node });
+  configure(config, {
+    priv_validator_laddr: /`priv_validator_laddr = "(.*?)"`/.exec(readFileSync(join(root, 'README.md'), 'utf8'))[1],
+  });
   rmSync(keyFile);
   startNode();
   await until('blocks of the cluster', async () => (await height()) > last + 3);

@@ -1,7 +1,7 @@
 // docs/nodes.md#the-relay. The validator keeps one node, on the machine of the cosigner alpha. So the
 // relay lives beside a cosigner, and no second sentry hides a missed vote. Each row needs those before it.
 
-import { equal, match, notEqual } from 'node:assert/strict';
+import { doesNotMatch, equal, match, notEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { bridgePeers } from '../support/chain/bridge.mjs';
 import { SENTRIES } from '../support/chain/net.mjs';
@@ -49,8 +49,10 @@ async function oneNode(story) {
 
 async function install(story) {
   const { net, hosts, operator } = story;
-  const chains = [{ chainId: net.chainId, address: onAlpha(story, 26670), node: NODE }];
-  const relay = { name: 'sentry', ssh: 'root@alpha', http: onAlpha(story, 7090), chains };
+  // Earlier rows may have added chains without a node.
+  const chains = [{ chainId: net.chainId }];
+  const host = hosts.all.get('alpha').address;
+  const relay = { name: 'sentry', ssh: 'root@alpha', host, http: onAlpha(story, 7090), chains };
   operator.edit((file) => Object.assign(file, { relays: [relay] }));
   equal(/priv_validator_laddr = "(.*)"/.exec(await operator.apply())[1], NODE);
   equal(hosts.shell('alpha', `stat -c %U /proc/${pidOf(story, 'quorumsign-relay')}`), 'quorumsign-relay');
@@ -62,6 +64,7 @@ async function install(story) {
 async function takeUp(story) {
   await restartNode(story, NODE);
   equal((await relayStatus(story)).chains[0].state, 'serving');
+  doesNotMatch(await story.operator.looks('cluster', 'plan'), /config\.toml|Open each port/);
 }
 
 async function replace(story) {

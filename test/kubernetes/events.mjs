@@ -40,7 +40,6 @@ export const EVENTS = [
   { what: "beta's volume emptied: it stays out, and is replaced", happens: loseVolume },
   { what: 'backups to a volume and through standard output, and a restore through standard input', happens: backUp },
   { what: 'a restart without the Secrets of the shares', happens: restart },
-  { what: 'all stores made anew, above what others have committed', happens: recover, mayMiss: true },
 ];
 
 async function anotherImage() {
@@ -94,7 +93,7 @@ async function deleteAll() {
   await until('new pods', async () => (await allReady()) && (await uids()).every((uid) => !before.includes(uid)));
 }
 
-async function emptyVolume(name) {
+export async function emptyVolume(name) {
   const folder = diskFolder(await kubectl('get', 'pvc', `home-${name}-0`, '-o', 'jsonpath={.spec.volumeName}'));
   ok(folder !== diskFolder(''), `${name} has no volume`);
   for (const file of readdirSync(folder)) rmSync(join(folder, file), { recursive: true, force: true });
@@ -117,7 +116,7 @@ async function loseVolume() {
   match(readdirSync(scratch('backup')).join('\n'), /^2-/m);
 }
 
-/** As docs/kubernetes.md#too-many-volumes-are-lost has it. */
+/** As docs/kubernetes.md#a-zone-is-lost has it, but under the same name. */
 async function replaceBeta() {
   const change = await inPod('alpha', ['members', 'change', '--renew', 'beta', '--out', '-']);
   const admit = ['members', 'admit', scratch('change.json', change), '--sha256', hash('sha256', change)];
@@ -147,20 +146,4 @@ async function restart() {
   const before = await podOf('alpha');
   await kubectl('delete', 'pod', 'alpha-0');
   await until('alpha to be ready again', () => podOf('alpha').then((pod) => pod?.isReady && pod.uid !== before.uid));
-}
-
-async function recover(net) {
-  const backup = await inPod('alpha', ['backup', '--out', '-', ...POD_PASSPHRASE]);
-  await upgrade('--set', `cosigners.paused={${COSIGNERS}}`);
-  // alpha has only its backup.
-  await emptyVolume('alpha');
-  await kubectl('delete', 'pod', ...ALL_PODS);
-  await untilEach('to be paused', (name) => hasLogged(name, /paused/));
-  await inPod('alpha', ['backup', 'restore', '-', ...POD_PASSPHRASE], backup);
-  const floor = (await net.height()) + 2;
-  await net.untilHeight(floor, 10_000);
-  const recoverIn = (name, ...flags) => inPod(name, ['recover', '--yes', ...flags]);
-  await Promise.all([recoverIn('alpha'), recoverIn('beta', '--floor', String(floor)), recoverIn('gamma')]);
-  await upgrade();
-  await untilAllReady();
 }

@@ -2,7 +2,10 @@
 
 import { deepEqual, equal, match } from 'node:assert/strict';
 import { join } from 'node:path';
+import { isVoting } from '../support/chain/outcome.mjs';
+import { emptyVolume } from './events.mjs';
 import {
+  ALL_PODS,
   COSIGNERS,
   cluster,
   edit,
@@ -26,15 +29,18 @@ export const EVENTS_FROM_ONE_FILE = [
   { what: 'from one file: a further chain', happens: addChain },
   { what: 'from one file: a next key for that chain', happens: nextKey },
   { what: "from one file: gamma's volume is replaced", happens: replace },
+  { what: 'from one file: two volumes are lost', happens: recover, mayMiss: true },
   { what: 'the further chain is paused, and resumed with a state on standard input', happens: resume },
 ];
 
-async function apply(expected, ...more) {
+const apply = async (expected, ...more) => (await withFile(expected, 'cluster', 'apply', ...more)).stdout;
+
+async function withFile(expected, ...args) {
   const flags = ['-f', file, '--yes', '--offline-passphrase-file', scratch('offline.pass', 'the offline passphrase\n')];
-  const { code, stdout, stderr } = await run(program, ['cluster', 'apply', ...flags, ...more]);
-  console.log(`$ quorumsign cluster apply\n${stderr}${stdout}`.replace(/^(?=.)/gm, '    '));
-  equal(code, expected, 'the exit code of cluster apply');
-  return stdout;
+  const { code, stdout, stderr } = await run(program, [...args, ...flags]);
+  console.log(`$ quorumsign ${args.join(' ')}\n${stderr}${stdout}`.replace(/^(?=.)/gm, '    '));
+  equal(code, expected, `the exit code of ${args.join(' ')}`);
+  return { stdout, stderr };
 }
 
 async function addChain(net) {
@@ -84,6 +90,32 @@ async function replace() {
   await untilAllReady();
   await apply(0);
   for (const name of COSIGNERS) equal((await status(name)).epoch, epoch + 1);
+}
+
+async function recover(net) {
+  const { epoch } = await status('alpha');
+  const lost = ['beta', 'gamma'];
+  await kubectl('delete', 'secret', '--ignore-not-found', ...COSIGNERS.map((name) => `${name}-shares`));
+  await kubectl('scale', 'statefulset', ...lost, '--replicas=0');
+  await until('only alpha to be left', async () => (await uids()).length === 1);
+  for (const name of lost) await emptyVolume(name);
+  await kubectl('scale', 'statefulset', ...lost, '--replicas=1');
+  const recoverAbove = async (expected) => {
+    const floor = (await net.height()) + 2;
+    await net.untilHeight(floor, 60_000);
+    const floors = [`--floor=${net.chainId}=${floor}`, '--floor=side-1=5'];
+    return (await withFile(expected, 'recover', ...lost.map((name) => `--destroyed=${name}`), ...floors)).stderr;
+  };
+  await upgrade('--set', `cosigners.paused={${COSIGNERS}}`);
+  match(await recoverAbove(1), /Kubernetes runs alpha, beta, gamma, or may start/);
+  await kubectl('delete', 'pod', ...ALL_PODS);
+  await untilEach('to be paused', (name) => hasLogged(name, /paused:/));
+  match(await recoverAbove(0), /beta +restore.*LATER: Start alpha, beta, gamma/s);
+  await upgrade();
+  await untilAllReady();
+  await untilEach('to have new key shares', async (name) => (await status(name))?.epoch === epoch + 2);
+  await apply(0);
+  await until('votes in the blocks', () => isVoting(net));
 }
 
 async function resume() {

@@ -142,7 +142,11 @@ export const SIGNING_ROWS = [
       dryRun: flag('show the plan and its id, and write nothing. The cosigners must stop for that'),
       planId: text('id', 'refuse any plan but the one that --dry-run has shown on this machine'),
     },
-    local: { unreadable: list('dir', 'a last resort: go on without this old store or history of this machine') },
+    local: {
+      backupPassphrase: list('name=file', 'the passphrase of a backup that was made without a backup key; repeatable'),
+      unreadable: list('dir', 'a last resort: go on without this old store or history of this machine'),
+    },
+    usedWithFile: ['backupPassphrase'],
     handler: async () => (await import('../commands/recover/recover.js')).recover,
     act: ({ rehearse }) => (rehearse ? 'message' : 'wakes'),
     where: 'own',

@@ -222,7 +222,7 @@ describe('a cluster that runs', () => {
     const text = planText(await lab.plan());
     lab.file.chains = chains;
     expect(await lab.apply()).toMatchObject(DONE);
-    expect(text.match(/change rpc of side-1/g)).toHaveLength(3);
+    expect(text).toMatch(/^\w+, \w+, \w+ +change rpc of side-1/m);
   });
 
   it('two runs at once', async () => {

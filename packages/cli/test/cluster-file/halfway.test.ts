@@ -112,12 +112,9 @@ describe('in a cluster that runs', () => {
         .split('\n')
         .sort(),
     ).toEqual([
-      'alpha  change priority of main-1',
-      'alpha  fetch and check a backup',
-      'alpha  restart with its new settings',
-      'beta   change priority of main-1',
-      'beta   fetch and check a backup',
-      'gamma  fetch and check a backup',
+      'alpha               restart with its new settings',
+      'alpha, beta         change priority of main-1: not set → "high"',
+      'alpha, beta, gamma  fetch and check a backup',
     ]);
     expect(await day.converge()).toEqual([]);
     await lab.cluster.must('beta', 'certs', 'renew', '--ca', `${lab.desk}/offline/ca`, ...lab.offlineFlag);

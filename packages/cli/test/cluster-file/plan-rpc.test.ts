@@ -39,7 +39,7 @@ it('an old file gives a newcomer the endpoints that are only a host and a port',
 it('only rpc: none removes it', () => {
   const plan = applied([OWN, TOKEN], 'none');
   expect(written(plan)).toMatchObject([{ rpc: undefined }]);
-  expect(planText(plan)).toMatch(/^alpha +STOP WATCHING for a second signer of main-1$/m);
+  expect(planText(plan)).toMatch(/^alpha, beta, gamma +STOP WATCHING for a second signer of main-1$/m);
   expect(applied(undefined, 'none')).toMatchObject({ steps: [], refusals: [], notes: [] });
   expect(planText(applied([OWN], [PUBLIC]))).not.toContain('STOP WATCHING');
   expect(written(applied([OWN], [PUBLIC]))).toMatchObject([{ rpc: [PUBLIC] }]);

@@ -1,9 +1,10 @@
 // One cluster goes through these tests in their order.
 
-import { copyFileSync, rmSync } from 'node:fs';
+import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readBackupKey, unsealFile } from '@quorumsign/home/keystore';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { unpackArchive } from '../../../home/src/backup/archive.js';
 import { ALL } from '../running-cluster.js';
 import { GONE, type Lab, OFFLINE_PASSPHRASE } from './lab.js';
@@ -70,7 +71,7 @@ describe('recover --file', () => {
     await day.without([join(lab.desk, 'offline')], () => lab.apply());
   });
 
-  it('a backup of an older epoch, a wrong backup key or a missing CA is said before the question, and nothing changes', async () => {
+  it('a backup of an older epoch or a wrong backup key is said before the question, and nothing changes', async () => {
     // Otherwise the two that are lost may sign alone, and be gone before alpha has heard of the vote.
     await lab.cluster.stopOne('gamma');
     voted = day.chain.height + 1;
@@ -85,7 +86,6 @@ describe('recover --file', () => {
       await expectRefused(BOTH, /opens it. Put the backup key of beta.*only alpha can/s);
       rmSync(wrong);
     });
-    await day.without(day.files('offline', 'ca'), () => expectRefused(BOTH, "Bring the cluster's CA back"));
   });
 
   it("another cosigner's backup under this name is not used", async () => {
@@ -174,6 +174,39 @@ describe('recover --file', () => {
     await expect(day.recover(...BOTH)).rejects.toThrow(/nothing to recover.*set NO floor/s);
     expect([day.asked, day.changed()]).toEqual([[], []]);
   });
+
+  it('a recovery needs no CA, and says how to get a new one', async () => {
+    const certificate = () => readFileSync(join(lab.cluster.home('gamma'), 'tls/cert.pem'), 'utf8');
+    const before = certificate();
+    await lab.cluster.stopOne('gamma');
+    voted = day.chain.height + 3;
+    expect(await day.votes(voted)).toEqual(['signed']);
+    // The only backup of beta is one that was made without a backup key.
+    await lab.cluster.stopOne('beta');
+    await lab.cluster.configure('beta', (text) => stringify({ ...parse(text), keys: undefined }));
+    for (const file of day.files('backups', 'beta')) rmSync(file);
+    const passphrase = `${lab.passphraseFile('beta')}.old`;
+    copyFileSync(lab.passphraseFile('beta'), passphrase);
+    await lab.cluster.must('beta', 'backup', '--out', join(lab.desk, 'backups'), '--passphrase-file', passphrase);
+    await day.lose('beta', 'gamma');
+    await day.without(day.files('offline', 'ca'), async () => {
+      await expectRefused(['--rehearse', ...BOTH], /FAILED.*give --backup-passphrase beta=FILE.*CA back/s);
+      const rehearse = (given: string) => ['--rehearse', ...BOTH, `--backup-passphrase=${given}`];
+      await expectRefused(rehearse(passphrase), 'takes NAME=FILE');
+      await expectRefused(rehearse(`beta=${lab.passphraseFile('alpha')}`), 'This passphrase does not open');
+      const flags = [...BOTH, `--backup-passphrase=beta=${passphrase}`];
+      const { now } = lab.context;
+      lab.context.now = () => new Date('2100-01-01');
+      await expectRefused(flags, /gamma is not restored, because it needs a new certificate.*only alpha can/s);
+      lab.context.now = now;
+      expect(await day.recover(...flags)).toMatchObject(ALL.map((name) => ({ name, code: 0 })));
+    });
+    expect(day.asked).toEqual([expect.not.stringContaining('with a new certificate')]);
+    expect(lab.told).toMatch(/with new key shares and their backups\nLATER: .*quorumsign cluster replace-secrets/);
+    expect(certificate()).toBe(before);
+    await day.expectWhole();
+    await day.expectFloor({ old: voted, next: day.chain.height + 1 });
+  }, 300_000);
 
   it('all three are lost, and the one without a backup key gets a new home', async () => {
     voted = day.chain.height + 3;

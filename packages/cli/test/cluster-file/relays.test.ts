@@ -29,7 +29,7 @@ const pins = () => [{ address: `tcp://${machine.relay?.status().id}@${served.add
 const listed = () => machine.relay?.status().chains[0]?.cosigners ?? [];
 const logins = () => lab.calls.filter((call) => call.machine === 'sentry');
 
-async function expectServed(): Promise<void> {
+async function expectServed(meanwhile = async () => {}): Promise<void> {
   for (const name of names()) expect(nodesOf(name)).toEqual(pins());
   const connected = () => listed().map((each) => each.connected && each.name);
   await vi.waitFor(() => expect(connected().sort()).toEqual(names()), PATIENCE);
@@ -43,6 +43,7 @@ async function expectServed(): Promise<void> {
       const vote = { type: 'prevote', height: height++, round: 0, blockId, timestamp } as const;
       expect(await node.signVote(vote)).toMatchObject({ kind: 'signed' });
     }, PATIENCE);
+    await meanwhile();
   } finally {
     await node.stop();
   }
@@ -61,7 +62,7 @@ beforeAll(async () => {
   lab.file.relays = [entry];
 });
 beforeEach(() => {
-  Object.assign(lab, { questions: 0, told: '' });
+  Object.assign(lab, { questions: 0, told: '', goBack: false });
   lab.between = (_call, pass) => pass();
   lab.calls.length = 0;
 });
@@ -77,7 +78,9 @@ it('one entry installs the relay, pins both ends and prints the config.toml line
   expect([done, lab.questions]).toMatchObject([DONE, 1]);
   expect(planText(done)).toContain(`priv_validator_laddr = "${served.node}"`);
   await lab.forward('resume', '--floor=5', 'main-1');
-  await expectServed();
+  await expectServed(() =>
+    vi.waitFor(async () => expect(planText(await lab.plan())).toBe('The cluster is as the file says.'), PATIENCE),
+  );
 });
 
 it('a second run does nothing', async () => {
@@ -195,6 +198,7 @@ it('a node keeps its direct signer until it uses the relay', async () => {
   lab.file.chains[0].nodes = [{ address: node.address }];
   await lab.apply();
   lab.file.chains[0].nodes = undefined;
+  lab.goBack = true;
   await vi
     .waitFor(async () => {
       await node.getPublicKey();
@@ -210,6 +214,11 @@ it('a higher release upgrades it', async () => {
   expect((await lab.apply()).steps.map(({ kind }) => kind)).toEqual(['relay-install', 'relay-start']);
   expect(machine.relay?.status().version).toContain('99.0.0');
   await expectServed();
+});
+
+it('an entry that is cut down to a name and a login keeps its ports', async () => {
+  const relays = [{ ...entry, host: '127.0.0.1', chains: undefined }];
+  expect(await lab.plan({ relays })).toMatchObject({ ...DONE, steps: [] });
 });
 
 it('a relay takes another name', async () => {

@@ -45,7 +45,7 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   if (request.do === 'locked-shares') return await readLockedShares(home);
   if (request.do === 'relock') await relock(home, request);
   if (request.do === 'deliver') await storeDelivery(home, request.delivery);
-  if (request.do === 'restore') await restoreHome(home, request);
+  if (request.do === 'restore') await restoreHome(home, request, now);
   if (request.do === 'accept') await acceptDelivery(context, home);
   if (request.do === 'tokens') await writeTokens(home, request.tokens);
   if (request.do === 'settings') await changeFiles(home, () => writeSettings(home, request.text));

@@ -24,11 +24,13 @@ import {
   HOME_KEY_FILE,
   type HomeKey,
   lockShare,
+  openHomeKey,
   readPreparedHomeKey,
   removePrivate,
   replacePrivateFile,
   unlockShare,
 } from '@quorumsign/home/keystore';
+import { loadTlsIdentity } from '@quorumsign/net/pki';
 import { PREPARED_KEY_FILE } from './delivery.js';
 
 const HOME_KEY = `${IN_HOME.shares}/${HOME_KEY_FILE}`;
@@ -44,8 +46,19 @@ interface NewHome {
   readonly keyPem: string;
 }
 
-/** On the operator's computer. @returns a tar archive, in base64. @throws Problem `key`, `CONFIG` */
-export async function archiveFor(to: NewHome, backup: OpenedBackup, backupKey: HomeKey): Promise<string> {
+/**
+ * On the operator's computer.
+ *
+ * @param key - a backup key, or the passphrase of the home that the backup is of
+ * @returns a tar archive, in base64
+ * @throws Problem `key`, `CONFIG`
+ */
+export async function archiveFor(to: NewHome, backup: OpenedBackup, key: HomeKey | string): Promise<string> {
+  const oldKey = backup.files.get(HOME_KEY);
+  const keys =
+    typeof key === 'string'
+      ? { passphrase: key, homeKey: oldKey && (await openHomeKey(HOME_KEY, oldKey, key)) }
+      : { homeKey: key };
   const config = parseConfig(to.settings, IN_HOME.config);
   const { inside } = namedFiles(backup.home, config);
   const files = new Map([...backup.files].filter(([path]) => path !== HOME_KEY && isBackupPath(path, inside)));
@@ -58,7 +71,7 @@ export async function archiveFor(to: NewHome, backup: OpenedBackup, backupKey: H
       files.delete(path.replace(/\w+$/, 'json'));
       continue;
     }
-    const text = share.encrypted ? await unlockShare(path, content, { homeKey: backupKey }) : Uint8Array.from(content);
+    const text = share.encrypted ? await unlockShare(path, content, keys) : Uint8Array.from(content);
     const locked = await lockShare(new TextDecoder().decode(text), {
       recipient: to.homeKey,
       backup: config.keys.backup,
@@ -77,6 +90,7 @@ export async function archiveFor(to: NewHome, backup: OpenedBackup, backupKey: H
 export async function restoreHome(
   home: string,
   request: { readonly homeKey: string; readonly archive: string },
+  now: Date,
 ): Promise<void> {
   await assertRestorable(home);
   const archive = await unpackArchive('the backup', Buffer.from(request.archive, 'base64'));
@@ -84,10 +98,16 @@ export async function restoreHome(
   const { recipient, locked } = await readPreparedHomeKey(join(home, PREPARED_KEY_FILE));
   if (recipient !== request.homeKey) throw refused('These key shares are for another key than that of this home');
   // A restore keeps the files that it finds. A killed one may have left a certificate without its key.
-  await removePrivate(
-    [PREPARED_KEY_FILE, CERTIFICATE, TLS_KEY, MANIFEST_FILE].map((path) => join(home, path)).filter(existsSync),
+  // One that works stays, because that of a pod may be newer than the backup.
+  const { cluster, cosigner } = archive.config;
+  const unusable = await loadTlsIdentity(join(home, IN_HOME.tls), { cluster, cosigner, now }).then(
+    () => [],
+    () => [CERTIFICATE, TLS_KEY],
   );
-  // These settings are from the operator's file, so they keep their keys.passphraseCommand.
+  await removePrivate(
+    [PREPARED_KEY_FILE, ...unusable, MANIFEST_FILE].map((path) => join(home, path)).filter(existsSync),
+  );
+  // These settings are from the operator's file or from Helm, so they keep their keys.passphraseCommand.
   await replacePrivateFile(join(home, IN_HOME.config), archive.files.get(IN_HOME.config) ?? '');
   await restoreBackup(home, { ...archive, files: new Map([...archive.files, [HOME_KEY, locked]]) });
 }

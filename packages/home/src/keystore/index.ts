@@ -24,6 +24,7 @@ export {
   type HomeKey,
   hasHomeKey,
   lockShare,
+  openHomeKey,
   readHomeKey,
   unlockShare,
 } from './home-key.js';

@@ -12,10 +12,13 @@ import type { Session } from './session.js';
 const POD_PASSPHRASE = '/run/quorumsign/passphrase';
 
 /** @throws Problem `machine` */
-export async function makeSecret({ wanted, run }: Session, host: Host): Promise<void> {
+export async function makeSecret({ wanted, run, observed }: Session, host: Host): Promise<void> {
   const init = (file: string): string[] => keysInit(host, file, join(host.home, PREPARED_KEY_FILE));
   const command = passphraseCommandFor(wanted, host.entry);
-  if (serviceOf(host.entry) === 'helm') await host.must(init(POD_PASSPHRASE));
+  const ofPod =
+    host.entry.kubectl && observed.seen.find(({ name }) => name === host.name)?.settings?.keys?.passphraseCommand;
+  if (ofPod) await host.change({ do: 'make-secret', run, command: ofPod });
+  else if (serviceOf(host.entry) === 'helm') await host.must(init(POD_PASSPHRASE));
   else if (command === undefined) await host.script('secret', init('/dev/stdin'));
   else {
     await host.script('no-credential', [releaseOf(wanted, host.entry)?.name ?? 'quorumsign']);

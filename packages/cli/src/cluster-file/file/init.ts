@@ -42,7 +42,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   chains:
     'Entries as in quorumsign.yaml. A keyFile is split on this computer, and its chain stands by until\nyou resume it. For a new validator, write "key: generate" in its place.\nA new chain needs rpc, which shows a second signer, or "rpc: none".\noldSigner: where resume reads the state of the signer that has the key now.',
   relays:
-    'A relay runs on the machine of a node, and keeps it voting when a cosigner loses its power.\naddress: where the cosigners dial it. node: the priv_validator_laddr that you will give the node.\nFor a node without a relay, give its chain: nodes: [{ address: "tcp://HOST:26659" }]',
+    'A relay runs on the machine of a node, and keeps it voting when a cosigner loses its power.\nThe plan names its ports. Add "host: …" if the cosigners dial that machine at another host than that of ssh.\nFor a node without a relay, give its chain: nodes: [{ address: "tcp://HOST:26659" }]',
   notify:
     'Where alerts go. Save each URL in its file: a webhook of Slack, and a heartbeat that alarms when it stops.\ndocs/monitoring.md has PagerDuty, Telegram and Discord. For no alerts, write notify: {}',
   settings: 'More of quorumsign.yaml. A cosigner can have settings of its own, too.',
@@ -101,7 +101,6 @@ export async function initFile(context: ClusterContext, request: InitRequest): P
 
 function example(): ClusterFile {
   const chainId = 'my-chain-1';
-  const relayed = { chainId, address: 'node.example:26670', node: 'tcp://127.0.0.1:26669' };
   const oldSigner = { ssh: 'root@node.example', state: '/home/node/.node/data/priv_validator_state.json' };
   const rpc = ['http://node.example:26657', 'https://rpc.example'];
   return {
@@ -113,7 +112,7 @@ function example(): ClusterFile {
       ssh: `root@${name}.example`,
     })),
     chains: [{ chainId, keyFile: 'priv_validator_key.json', oldSigner, rpc }],
-    relays: [{ name: 'sentry', ssh: 'root@node.example', chains: [relayed] }],
+    relays: [{ name: 'sentry', ssh: 'root@node.example' }],
     notify: { slack: 'notify/slack', heartbeat: 'notify/heartbeat' },
   };
 }

@@ -15,9 +15,12 @@ export interface Machine {
   run(argv: readonly string[], options: RunOptions): Promise<Outcome>;
   /** Starts a program that serves requests. */
   open(argv: readonly string[]): Promise<Channel>;
+  /** Only for a pod: it and its StatefulSet as Kubernetes has them, in JSON. */
+  readonly describe?: (() => Promise<Outcome>) | undefined;
 }
 
 const CONFIG_MS_MAX = 10_000;
+const DESCRIBE_MS_MAX = 30_000;
 /** The open login is as good as the key. Its input closes when this process ends, also after SIGKILL. */
 const LOG_OUT = 'read -r _; ssh -F none -S "$1/login" -O exit unused; rm -rf "$1"';
 
@@ -37,8 +40,11 @@ export function connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>)
     const stderr = outcome.stderr.replace(/^command terminated with exit code \d+\n/m, '');
     return { ...outcome, stderr, code: stderr === outcome.stderr ? NO_ANSWER : outcome.code };
   };
+  const { name, kubectl } = entry;
+  const get = ['get', `pod/${name}-0`, `statefulset/${name}`, '--ignore-not-found', '-o', 'json'];
   return {
-    name: entry.name,
+    name,
+    describe: kubectl && (() => runHere([...kubectlOf(kubectl), ...get], { timeoutMs: DESCRIBE_MS_MAX })),
     run: async (argv, options) => judge(await runHere(await lineOf(argv), options)),
     open: async (argv) => new ProcessChannel(await lineOf(argv), judge),
   };
@@ -49,10 +55,7 @@ export function commandLine(
   { sshConfig }: Pick<Wanted, 'sshConfig'>,
   argv: readonly string[],
 ): string[] {
-  if (kubectl !== undefined) {
-    const context = kubectl.context === undefined ? [] : [`--context=${kubectl.context}`];
-    return ['kubectl', ...context, '-n', kubectl.namespace, 'exec', '-i', `${name}-0`, '-c', 'cosigner', '--', ...argv];
-  }
+  if (kubectl !== undefined) return [...kubectlOf(kubectl), 'exec', '-i', `${name}-0`, '-c', 'cosigner', '--', ...argv];
   const command = sudo ? ['sudo', '-n', '--', ...argv] : [...argv];
   if (ssh === undefined) return command;
   // With a forwarded agent, one compromised cosigner could log in to the others.
@@ -65,6 +68,10 @@ export function commandLine(
     ssh,
     command.map(quote).join(' '),
   ];
+}
+
+function kubectlOf({ context, namespace }: NonNullable<CosignerEntry['kubectl']>): string[] {
+  return ['kubectl', ...(context === undefined ? [] : [`--context=${context}`]), '-n', namespace];
 }
 
 /** ssh hands one line to the login shell. Inside quotes, fish still reads a backslash, and tcsh a `!`. */

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { Session } from '../apply/session.js';
 import { type Answer, type OperationRequest, runOn } from '../operations/request.js';
 import type { Flags, RecoverPlan } from './plan/types.js';
+import { assertPodsPaused } from './pods.js';
 import { lookAndLock } from './steps.js';
 
 const floors = z.array(z.object({ chainId: z.string(), height: z.string().regex(/^\d{1,19}$/) }));
@@ -90,6 +91,7 @@ export async function makeStores(
     await request.approve(wanted.cluster);
   }
   await lookAndLock(session);
+  await assertPodsPaused(session, plan.flags);
   // The chains have gone on, and the heights stay. Of two heights the last counts, which is the operator's.
   const heights = previews[0]?.floors ?? [];
   const floor = [...heights.map(({ chainId, height }) => `${chainId}=${height}`), ...plan.flags.floor];

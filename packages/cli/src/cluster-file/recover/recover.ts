@@ -13,7 +13,7 @@ import { ignoreSecrets } from '../file/git-ignore.js';
 import type { OperationRequest } from '../operations/request.js';
 import { finish } from './finish.js';
 import { makeStores, meet } from './meeting.js';
-import { leftToOperator } from './plan/afterwards.js';
+import { leftToOperator, NEW_CA } from './plan/afterwards.js';
 import { canSign, isPretended, namedIn, signsSafely } from './plan/machines.js';
 import { planRecover } from './plan/plan.js';
 import { recoverJson, recoverText } from './plan/text.js';
@@ -38,13 +38,13 @@ export async function recover(session: Session, request: OperationRequest<'recov
   else await recoverCluster(session, request, flags);
 }
 
-async function rehearse(session: Session, request: OperationRequest, flags: Flags): Promise<void> {
+async function rehearse(session: Session, request: OperationRequest<'recover'>, flags: Flags): Promise<void> {
   const { wanted, observed } = session;
   const destroyed =
     isPretended({ wanted, observed, flags }) && namedIn(flags).length === 0
       ? wanted.cosigners.map(({ name }) => name)
       : flags.destroyed;
-  const { survey } = await takeSurvey(session, { ...flags, destroyed, dryRun: false });
+  const { survey } = await takeSurvey(session, { ...flags, destroyed, dryRun: false }, request.input.backupPassphrase);
   const plan = planRecover(survey, plannerDeps(session.context));
   request.show([{ name: 'here', code: 0, result: recoverJson(plan), text: recoverText(plan) }], false);
   const problems = [...plan.faults, ...plan.refusals];
@@ -66,9 +66,9 @@ async function signsSoon(session: Session, flags: Flags): Promise<boolean> {
   return isSafe;
 }
 
-async function recoverCluster(session: Session, request: OperationRequest, flags: Flags): Promise<void> {
+async function recoverCluster(session: Session, request: OperationRequest<'recover'>, flags: Flags): Promise<void> {
   const { context, wanted } = session;
-  const { survey, opened } = await takeSurvey(session, flags);
+  const { survey, opened } = await takeSurvey(session, flags, request.input.backupPassphrase);
   const plan = planRecover(survey, plannerDeps(context));
   if (plan.refusals.length > 0) {
     context.tell(recoverText(plan));
@@ -93,6 +93,7 @@ async function recoverCluster(session: Session, request: OperationRequest, flags
     context.tell(UNFINISHED);
     throw error;
   }
+  if (survey.caProblem !== undefined) context.tell(`LATER: ${survey.caProblem}. ${NEW_CA}`);
   for (const chainId of new Set(session.observed.seen.flatMap(({ held }) => held)))
     if (wanted.chains.some((each) => each.chainId === chainId) && !plan.forecast?.leftOut.includes(chainId))
       context.tell(

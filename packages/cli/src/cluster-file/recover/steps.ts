@@ -9,10 +9,11 @@ import { serviceOf } from '../file/schema.js';
 import { SERVICE } from '../machines/service.js';
 import { identityProblems } from '../plan/refusals.js';
 import type { Seen } from '../plan/types.js';
-import type { Opened } from './backups.js';
+import { certificateIn, type Opened } from './backups.js';
 import { machineProblems, signsSafely } from './plan/machines.js';
 import { needsInstall } from './plan/plan.js';
 import type { RecoverPlan } from './plan/types.js';
+import { assertPodsPaused } from './pods.js';
 
 /** The exit code of systemctl on a machine that has no unit yet. */
 const NOT_LOADED = 5;
@@ -36,6 +37,7 @@ export async function stopCosigners(session: Session, { stops, attendees, flags 
     ...machineProblems({ wanted, observed, flags }, flags.destroyed),
   ];
   if (problems.length > 0) throw refused(['Nothing was stopped.', ...problems].join('\n'));
+  await assertPodsPaused(session, flags);
   const running = observed.seen.flatMap(({ name, entry, status }) =>
     status && serviceOf(entry) === 'systemd' ? name : [],
   );
@@ -48,10 +50,10 @@ export async function stopCosigners(session: Session, { stops, attendees, flags 
 /** @throws Problem `REFUSED`, `key`, `certificate`, `machine` */
 export async function restoreHomes(
   session: Session,
-  { attendees, restores }: RecoverPlan,
+  { attendees, restores, renewed }: RecoverPlan,
   all: readonly Opened[],
 ): Promise<void> {
-  const opened = all.filter(({ backup }) => restores.includes(backup));
+  const opened = all.filter(({ backup }) => restores.some(({ file }) => file === backup.file));
   const lacksRelease = (machine: Seen): boolean =>
     attendees.includes(machine.name) && needsInstall(session.wanted, machine);
   if (await onEach(session, 'install', 'install the release', lacksRelease)) await lookAndLock(session);
@@ -71,7 +73,8 @@ export async function restoreHomes(
     const homeKey = session.seen(name)?.homeKey;
     if (homeKey === undefined) throw refused(`${name} is away, or names no key for its key shares`);
     session.context.tell(`${name}  restore ${file}`);
-    const archive = await archiveFor({ homeKey, settings, ...(await issueCertificate(session, name)) }, content, key);
+    const certificate = renewed.includes(name) ? await issueCertificate(session, name) : certificateIn(content);
+    const archive = await archiveFor({ homeKey, settings, ...certificate }, content, key);
     await session.host(name).change({ do: 'restore', run: session.run, homeKey, archive });
   }
 }

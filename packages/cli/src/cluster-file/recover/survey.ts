@@ -4,17 +4,31 @@ import { existsSync } from 'node:fs';
 import { messageOf } from '@quorumsign/base';
 import { lookAtChains } from '@quorumsign/daemon';
 import { type Told, toldSchema } from '@quorumsign/daemon/apply';
-import { checkTlsIdentity } from '@quorumsign/net/pki';
+import { type CertificateWithKey, checkTlsIdentity } from '@quorumsign/net/pki';
 import { issueCertificate } from '../apply/offline.js';
 import type { Session } from '../apply/session.js';
 import { releaseOf } from '../file/schema.js';
-import { type Opened, openNewest, readBackedUpRecords, storedBackups } from './backups.js';
+import {
+  certificateIn,
+  type Opened,
+  openNewest,
+  readBackedUpRecords,
+  readPassphrases,
+  storedBackups,
+  textIn,
+} from './backups.js';
 import { emptyMachines, namedIn } from './plan/machines.js';
 import type { Flags, Survey } from './plan/types.js';
+import { readPods } from './pods.js';
 
-/** @throws Problem `FILE` */
-export async function takeSurvey(session: Session, flags: Flags): Promise<{ survey: Survey; opened: Opened[] }> {
+/** @param locks - as in `--backup-passphrase`. @throws Problem `FILE`, `USAGE` */
+export async function takeSurvey(
+  session: Session,
+  flags: Flags,
+  locks: readonly string[],
+): Promise<{ survey: Survey; opened: Opened[] }> {
   const { wanted, observed } = session;
+  const passphrases = await readPassphrases(session, locks);
   const keyProblems = await openKeys(session);
   const { told, homeProblems } = await askHomes(session, flags);
   const stored = await storedBackups(wanted);
@@ -27,14 +41,22 @@ export async function takeSurvey(session: Session, flags: Flags): Promise<{ surv
   for (const { name, entry } of flags.dryRun ? [] : emptyMachines({ wanted, observed, flags })) {
     const isNewcomer = !namedIn(flags).includes(name) && stored.every(({ cosigner }) => cosigner !== name);
     if (flags.lost.includes(name) || isNewcomer) continue;
-    const found = await openNewest(session, entry, allowed);
+    const found = await openNewest(session, entry, allowed, passphrases);
     if (found.opened !== undefined) opened.push(found.opened);
     backupProblems.push(...found.problems);
   }
   const survey: Survey = {
     ...{ wanted, observed, flags, told, homeProblems, backupProblems },
-    backups: opened.map(({ backup }) => backup),
-    backedUpRecords: await readBackedUpRecords(session, stored),
+    backups: opened.map(({ backup, content }) => ({
+      ...backup,
+      certificateProblem: tryCertificate(session, opened, {
+        ...certificateIn(content),
+        cosigner: backup.name,
+        from: backup.file,
+      }),
+    })),
+    pods: flags.rehearse ? [] : await readPods(session),
+    backedUpRecords: await readBackedUpRecords(session, stored, passphrases),
     newestEpoch: stored[0]?.epoch ?? 0,
     shownHere: told.size === 0 && opened[0] ? await lookFromHere(session, opened[0]) : new Map(),
     caProblem: await tryCa(session, opened),
@@ -76,19 +98,29 @@ export async function askHomes(
 
 /** Issues a certificate that nobody gets. @returns why the homes could not use one */
 export async function tryCa(session: Session, opened: readonly Opened[]): Promise<string | undefined> {
-  const { wanted, context, observed } = session;
-  if (wanted.caKey === undefined) return `Bring the cluster's CA back to ${wanted.offline}/ca`;
-  const cosigner = wanted.cosigners[0]?.name ?? '';
+  const { offline, caKey, cosigners } = session.wanted;
+  // A pod has its certificate in a Secret.
+  const cosigner = cosigners.find(({ kubectl }) => kubectl === undefined)?.name;
+  if (cosigner === undefined) return undefined;
+  if (caKey === undefined) return `Bring the cluster's CA back to ${offline}/ca`;
+  return await issueCertificate(session, cosigner).then(
+    (issued) => tryCertificate(session, opened, { ...issued, cosigner, from: `${offline}/ca` }),
+    messageOf,
+  );
+}
+
+/** @returns why a home, or one that is restored, would not take it */
+function tryCertificate(
+  { wanted, context, observed }: Session,
+  opened: readonly Opened[],
+  { certificatePem, keyPem, cosigner, from }: CertificateWithKey & Record<'cosigner' | 'from', string>,
+): string | undefined {
   const trusted = [
     ...observed.seen.flatMap(({ name, ca }) => (ca === undefined ? [] : { what: `the CA of ${name}`, text: ca })),
-    ...opened.map(({ backup, content }) => ({
-      what: `the CA in ${backup.file}`,
-      text: String(Buffer.from(content.files.get('tls/ca.pem') ?? [])),
-    })),
+    ...opened.map(({ backup, content }) => ({ what: `the CA in ${backup.file}`, text: textIn(content, 'tls/ca.pem') })),
   ];
+  const certificate = { what: `a certificate from ${from}`, text: certificatePem };
   try {
-    const { certificatePem, keyPem } = await issueCertificate(session, cosigner);
-    const certificate = { what: `a certificate from ${wanted.offline}/ca`, text: certificatePem };
     for (const ca of trusted)
       checkTlsIdentity(
         { ca, certificate, key: { what: 'its key', text: keyPem } },

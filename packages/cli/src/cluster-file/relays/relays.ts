@@ -39,7 +39,7 @@ interface RelayMachine {
   readonly host: Host;
   /** The texts of the steps that it has taken. */
   readonly taken: Set<string>;
-  seen?: SeenRelay | undefined;
+  seen?: SeenRelay<RelayEntry> | undefined;
   failure?: ObservedRelays['failed'][number];
 }
 
@@ -62,7 +62,7 @@ export class Relays {
       });
   }
 
-  get observed(): ObservedRelays {
+  get observed(): ObservedRelays<RelayEntry> {
     return {
       seen: this.#machines.flatMap(({ seen }) => seen ?? []),
       failed: this.#machines.flatMap(({ failure }) => failure ?? []),

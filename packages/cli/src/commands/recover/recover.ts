@@ -25,6 +25,7 @@ export async function recover(
   context: CommandContext,
 ): Promise<CommandAnswer> {
   if (flags.rehearse) throw usageError('--rehearse needs --file');
+  if (flags.backupPassphrase?.length) throw usageError('--backup-passphrase needs --file');
   const waitMs = parseDurationMs(flags.wait);
   if (waitMs === undefined) throw usageError(`--wait needs a duration with its unit, such as 30m, not ${flags.wait}`);
   context.requireTls13();

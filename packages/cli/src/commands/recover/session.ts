@@ -13,6 +13,7 @@ const LOOK_MS = 100;
 export interface RecoverFlags extends AnswerFlags {
   readonly wait: string;
   readonly rehearse?: boolean;
+  readonly backupPassphrase?: readonly string[];
   readonly dryRun?: boolean;
   readonly planId?: string | undefined;
 }

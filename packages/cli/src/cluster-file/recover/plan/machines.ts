@@ -7,6 +7,7 @@ import type { Observed, Seen } from '../../plan/types.js';
 import type { Flags, Survey } from './types.js';
 
 export const BY_HAND = 'docs/separate-administrators.md#a-recovery';
+export const PODS = 'docs/kubernetes.md#too-many-volumes-are-lost';
 type Situation = Pick<Survey, 'wanted' | 'observed' | 'flags'>;
 
 export function canSign({ seen }: Observed): boolean {
@@ -80,17 +81,40 @@ export function* machineProblems(situation: Situation, members: readonly string[
       yield `${name} has release ${installed}, and the file names ${version}. Is the file old? Correct release`;
     if (!isRead && releaseOf(wanted, entry) === undefined)
       yield `${name} has no Quorumsign service. Set release to the path of an archive`;
-    if (status !== undefined && serviceOf(entry) !== 'systemd' && !flags.rehearse)
-      yield `${name} runs, and not as the service of cluster apply. Stop it yourself`;
   }
+  for (const { name, entry, status } of flags.rehearse ? [] : observed.seen)
+    if (status !== undefined && serviceOf(entry) === 'operator')
+      yield `${name} runs, and not as the service of cluster apply. Stop it yourself`;
+}
+
+/** A pod that cannot be reached may run on. It then counts among the machines that could still sign, so it needs `lost`. */
+export function* podProblems({
+  observed,
+  flags,
+  pods,
+}: Pick<Survey, 'observed' | 'flags' | 'pods'>): Generator<string> {
+  const unpaused: string[] = [];
+  for (const { name, isPaused, problem } of pods) {
+    const isAway = observed.away.some((each) => each.name === name);
+    const runs = observed.seen.some((each) => each.name === name && each.status);
+    if (isAway && (problem !== undefined || (flags.lost.includes(name) && !flags.destroyed.includes(name)))) continue;
+    if (problem !== undefined) yield `kubectl does not show whether the pod of ${name} is paused: ${problem}`;
+    else if (runs || !isPaused) unpaused.push(name);
+  }
+  if (unpaused.length > 0)
+    yield `Kubernetes runs ${unpaused.join(', ')}, or may start that at any moment. Name each in cosigners.paused, run helm upgrade, and delete its pod: ${PODS}`;
 }
 
 /** Why no backup can be restored on an empty machine. */
-export function restoreProblems({ wanted, missingArchives, ...rest }: Survey, machine: Seen): string[] {
+export function restoreProblems({ wanted, missingArchives, caProblem, ...rest }: Survey, machine: Seen): string[] {
   const { name, entry, probe } = machine;
   const release = releaseOf(wanted, entry);
-  if (serviceOf(entry) !== 'systemd')
+  if (serviceOf(entry) === 'helm') return [];
+  if (serviceOf(entry) === 'operator')
     return [`${name} is no machine with systemd. Restore its backup by hand: ${BY_HAND}`];
+  const { certificateProblem } = rest.backups.find((each) => each.name === name) ?? {};
+  if (caProblem !== undefined && certificateProblem !== undefined)
+    return [`${name} is not restored, because it needs a new certificate: ${certificateProblem}. ${caProblem}`];
   const isNew = isPretended({ wanted, ...rest }) || !(probe?.has.user && (probe.has.release || release === undefined));
   if (isNew && release === undefined)
     return [`To restore ${name}, set release to the archive of this command's release`];

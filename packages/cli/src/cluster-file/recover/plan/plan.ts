@@ -3,10 +3,10 @@
 import type { HomeKnowledge, RecoveryDeps } from '@quorumsign/core';
 import { releaseOf, serviceOf, type Wanted } from '../../file/schema.js';
 import type { Seen } from '../../plan/types.js';
-import { leftToOperator } from './afterwards.js';
+import { leftToOperator, NEW_CA } from './afterwards.js';
 import { withBackedUpRecords } from './backed-up-records.js';
 import { forecastOf } from './forecast.js';
-import { BY_HAND, emptyMachines, isPretended, keptHomes, machineProblems } from './machines.js';
+import { emptyMachines, isPretended, keptHomes, machineProblems, podProblems } from './machines.js';
 import { chooseBackups } from './restores.js';
 import type { Findings, Flags, RecoverPlan, Survey } from './types.js';
 
@@ -14,7 +14,7 @@ import type { Findings, Flags, RecoverPlan, Survey } from './types.js';
 export function planRecover(survey: Survey, deps: RecoveryDeps): RecoverPlan {
   const { wanted, observed, told, caProblem } = survey;
   const found: Findings = {
-    refusals: [...survey.homeProblems],
+    refusals: [...podProblems(survey), ...survey.homeProblems],
     faults: [...survey.backupProblems],
     unchecked: [],
     warnings: [],
@@ -46,9 +46,7 @@ export function planRecover(survey: Survey, deps: RecoveryDeps): RecoverPlan {
     );
   const shown = told.get(attendees[0] ?? '')?.shown;
   const forecast = homes && isEnough ? forecastOf(survey, { homes, restores, flags, shown }, found, deps) : undefined;
-  if (caProblem !== undefined && restores.length > 0)
-    found.refusals.push(`A restored home gets a new certificate. ${caProblem}. Without the CA, see ${BY_HAND}`);
-  else if (caProblem !== undefined && flags.rehearse) found.faults.push(caProblem);
+  if (caProblem !== undefined) found.faults.push(`${caProblem}. A recovery works without the CA. ${NEW_CA}`);
   found.unchecked.unshift(...doubtsOfDisks(survey));
   if (isPretended(survey))
     for (const { name } of [...observed.away, ...observed.unreadable].filter(
@@ -63,10 +61,13 @@ export function planRecover(survey: Survey, deps: RecoveryDeps): RecoverPlan {
         (status || (attendees.includes(name) && (isRead || probe?.has.release || probe?.has.files))),
     )
     .map(({ name }) => name);
+  const renewed = wanted.cosigners.flatMap(({ name, kubectl }) =>
+    caProblem === undefined && !kubectl && restores.some((each) => each.name === name) ? name : [],
+  );
   const later = leftToOperator(survey, forecast ?? { takers: attendees, leftOut: [] });
   const { refusals, faults, unchecked, warnings } = found;
   const plan = {
-    ...{ attendees, restores, stops, flags, forecast, later, unchecked },
+    ...{ attendees, restores, renewed, stops, flags, forecast, later, unchecked },
     ...{ refusals: [...new Set(refusals)], faults: [...new Set(faults)], warnings: [...new Set(warnings)] },
   };
   return refusals.length > 0 ? { ...plan, steps: [], later: [] } : { ...plan, steps: stepsOf(survey, plan) };
@@ -109,7 +110,7 @@ function doubtsOfDisks({ flags, observed }: Survey): string[] {
 
 function stepsOf(survey: Survey, plan: Omit<RecoverPlan, 'steps'>): RecoverPlan['steps'] {
   const { wanted, observed } = survey;
-  const { attendees, restores, stops, forecast, later } = plan;
+  const { attendees, restores, renewed, stops, forecast, later } = plan;
   const takers = forecast?.takers ?? attendees;
   const empty = emptyMachines(survey);
   const each = (names: readonly string[], text: string) =>
@@ -128,7 +129,10 @@ function stepsOf(survey: Survey, plan: Omit<RecoverPlan, 'steps'>): RecoverPlan[
       where((machine) => attendees.includes(machine.name) && isNew(machine)),
       'install the release',
     ),
-    ...restores.map(({ name, file }) => ({ name, text: `restore ${file}, with a new certificate` })),
+    ...restores.map(({ name, file }) => ({
+      name,
+      text: `restore ${file}${renewed.includes(name) ? ', with a new certificate' : ''}`,
+    })),
     ...each(takers, 'make a new store'),
     ...each(
       where(({ name, entry }) => takers.includes(name) && serviceOf(entry) === 'systemd'),

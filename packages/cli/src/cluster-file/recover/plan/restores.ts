@@ -17,7 +17,7 @@ export function chooseBackups(
   const usable = emptyMachines(survey).flatMap((machine) => {
     const backup = survey.backups.find(({ name }) => name === machine.name);
     if (backup === undefined) return [];
-    const isByHand = isPretended(survey) && serviceOf(machine.entry) !== 'systemd';
+    const isByHand = isPretended(survey) && serviceOf(machine.entry) === 'operator';
     if (isByHand) warnings.push(`The backup of ${machine.name} opens. On the day, you restore it by hand: ${BY_HAND}`);
     const problems = isByHand ? [] : restoreProblems(survey, machine);
     const address = backup.members.find(({ name }) => name === machine.name)?.address;
@@ -35,14 +35,25 @@ export function chooseBackups(
     faults.push(
       `${name} is not restored: ${file} ${epoch < newest ? `is of epoch ${epoch}, and the cluster has reached epoch ${newest}` : 'lacks a key share that fits those of the others'}`,
     );
+  // The Secret with its first key shares fills the empty volume of a pod, as a backup of that epoch would.
+  const filled = keptHomes(survey)
+    .filter(({ name, entry, hasStore }) => takers?.includes(name) && serviceOf(entry) === 'helm' && !hasStore)
+    .map(({ name }) => {
+      const sets = survey.told.get(name)?.knowledge.shareSets ?? [];
+      return {
+        name,
+        epoch: Math.max(0, ...sets.flatMap(({ epoch, chains }) => (chains.length > 0 ? epoch.number : []))),
+      };
+    });
+  const copies = [...chosen, ...filled];
   // An interrupted recovery has begun a new epoch with the same shares. Then a home of that epoch takes part.
   const reached = Math.max(
-    ...chosen.map(({ epoch }) => epoch),
+    ...copies.map(({ epoch }) => epoch),
     ...keptHomes(survey).map(({ name, epoch }) => (takers?.includes(name) && epoch?.number) || 0),
   );
-  if (chosen.length > 0 && reached < newest && !flags.olderShares)
+  if (copies.length > 0 && reached < newest && !flags.olderShares)
     refusals.push(
-      `The backups of ${chosen.map(({ name }) => name).join(', ')} are of epoch ${reached}, and the cluster has reached epoch ${newest}. Its machines could still sign. Bring newer backups, or follow ${OLD_BACKUPS}`,
+      `The backups of ${copies.map(({ name }) => name).join(', ')} are of epoch ${reached}, and the cluster has reached epoch ${newest}. Its machines could still sign. Bring newer backups, or follow ${OLD_BACKUPS}`,
     );
   if (isPretended(survey)) faults.push(...staleBackups(survey));
   return chosen;

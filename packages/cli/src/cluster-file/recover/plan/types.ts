@@ -20,6 +20,16 @@ export interface Backup extends BackedUpHome {
   readonly epoch: number;
   /** That the restored home gets. */
   readonly config: Config;
+  /** Why the other homes would not take the certificate in it. */
+  readonly certificateProblem?: string | undefined;
+}
+
+export interface Pod {
+  readonly name: string;
+  /** It runs no cosigner, and neither would a pod that takes its place. */
+  readonly isPaused?: boolean;
+  /** Why that is not known. */
+  readonly problem?: string;
 }
 
 /** One of the newest backups of a member, or what an earlier one knows beyond those. */
@@ -49,6 +59,7 @@ export interface Survey {
   readonly backupProblems: readonly string[];
   readonly homeProblems: readonly string[];
   readonly caProblem: string | undefined;
+  readonly pods: readonly Pod[];
   readonly missingArchives: readonly string[];
 }
 
@@ -75,6 +86,8 @@ export interface RecoverPlan extends Findings {
   /** The machines that meet. The first one gets the answers, and reads the heights. */
   readonly attendees: readonly string[];
   readonly restores: readonly Backup[];
+  /** The restored homes that get a new certificate. The others have that of their backup, or of their pod. */
+  readonly renewed: readonly string[];
   readonly stops: readonly string[];
   /** As the machines get them. */
   readonly flags: Flags;

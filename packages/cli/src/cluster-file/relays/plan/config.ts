@@ -3,7 +3,8 @@
 import type { RelayConfig } from '@quorumsign/relay/config';
 import { leavers } from '../../file/schema.js';
 import { isSame } from '../../plan/settings.js';
-import { portOf, portsOf, servedBy } from './entry.js';
+import { portsOf, servedBy } from './entry.js';
+import { portOf } from './ports.js';
 import type { SeenRelay, Situation } from './types.js';
 
 /** A cosigner that has not answered keeps its entry, and a leaver stays while any machine has it as a member. */

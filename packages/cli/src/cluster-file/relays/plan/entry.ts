@@ -2,16 +2,11 @@
 
 import { peerAddress, peerListenOf } from '@quorumsign/home';
 import { type RelayConfig, relayConfigSchema } from '@quorumsign/relay/config';
+import type { Relay, WrittenRelay } from '../schema.js';
+import { FIRST_PORT, hostOf, portOf, withPorts } from './ports.js';
 
 /** Stands for an identity that an earlier step of the plan will make. No step with it is ever taken. */
 export const FUTURE_ID = '0'.repeat(40);
-
-interface Entry {
-  readonly name: string;
-  readonly ssh: string;
-  readonly http?: string | undefined;
-  readonly chains: readonly { chainId: string; address: string; listen?: string | undefined; node: string }[];
-}
 
 interface Rest {
   readonly chainIds: readonly string[];
@@ -23,15 +18,11 @@ interface Rest {
 }
 
 /** The part of relay.yaml that does not depend on the members. */
-export function servedBy({ chains, http }: Entry): Pick<RelayConfig, 'chains' | 'http'> {
+export function servedBy({ chains, http }: Relay): Pick<RelayConfig, 'chains' | 'http'> {
   return {
     chains: chains.map(({ chainId, address, listen = peerListenOf(address), node }) => ({ chainId, listen, node })),
     http,
   };
-}
-
-export function portOf(address: string): number {
-  return Number(address.split(':').at(-1));
 }
 
 export function portsOf({ chains, http }: RelayConfig): number[] {
@@ -39,17 +30,22 @@ export function portsOf({ chains, http }: RelayConfig): number[] {
 }
 
 /** @returns each problem with its path below `relays` */
-export function* entryProblems(relays: readonly Entry[], rest: Rest): Generator<[PropertyKey[], string]> {
+export function* entryProblems(relays: readonly WrittenRelay[], rest: Rest): Generator<[PropertyKey[], string]> {
   const addresses = new Set<string>();
-  for (const [at, entry] of relays.entries()) {
-    const { name, ssh, chains } = entry;
+  for (const [at, written] of relays.entries()) {
+    const { name, ssh, chains: listed = rest.chainIds.map((chainId) => ({ chainId, address: undefined })) } = written;
     const earlier = relays.slice(0, at);
     if (rest.names.includes(name) || earlier.some((each) => each.name === name))
       yield [[at, 'name'], 'a cosigner or another relay has this name'];
     if (rest.removed.includes(name)) yield [[at], `${name} is also removed. Take one of the two out`];
     if (earlier.some((each) => each.ssh === ssh))
       yield [[at, 'ssh'], 'a machine has one relay. List all its chains in one entry'];
-    for (const [index, { chainId, address }] of chains.entries()) {
+    if (listed.some(({ address }) => !address) && !peerAddress.safeParse(`${hostOf(written)}:${FIRST_PORT}`).success) {
+      yield [[at, 'host'], 'give the name or IP address at which the cosigners dial this machine, without a port'];
+      continue;
+    }
+    const entry = withPorts({ ...written, chains: listed }, rest.nodes);
+    for (const [index, { chainId, address }] of entry.chains.entries()) {
       const path = [at, 'chains', index];
       if (!rest.chainIds.includes(chainId)) yield [[...path, 'chainId'], 'the file has no such chain'];
       if (addresses.has(address) || rest.nodes.includes(`tcp://${address}`))
@@ -57,7 +53,7 @@ export function* entryProblems(relays: readonly Entry[], rest: Rest): Generator<
       addresses.add(address);
     }
     // The schema has already reported such an address.
-    if (!chains.every(({ address }) => peerAddress.safeParse(address).success)) continue;
+    if (listed.some(({ address }) => address && !peerAddress.safeParse(address).success)) continue;
     const trial = { ...servedBy(entry), threshold: 1, cosigners: [{ name: 'any', id: FUTURE_ID }] };
     for (const { path, message } of relayConfigSchema.safeParse(trial).error?.issues ?? [])
       yield [[at, ...path], message];

@@ -4,6 +4,7 @@
  */
 
 import type { CosignerEntry, Described, Settings } from '../../file/schema.js';
+import { hostOf, portOf } from './ports.js';
 
 type Chain = Settings['chains'][number];
 export type NodeEntry = NonNullable<Chain['nodes']>[number];
@@ -15,8 +16,11 @@ export function pinOf({ address = '' }: NodeEntry): { readonly id: string; reado
 
 /** An entry has no name if it was made by hand, by Helm, or for release 0.3.0. So the address counts first. */
 export function relayOf({ relays = [] }: Described, node: NodeEntry): string | undefined {
-  const pin = pinOf(node);
-  return relays.find(({ chains }) => chains.some(({ address }) => address === pin?.address))?.name ?? node.relay;
+  const { address: pinned } = pinOf(node) ?? {};
+  if (pinned === undefined) return node.relay;
+  const named = relays.find(({ chains }) => chains?.some(({ address }) => address === pinned));
+  const defaulted = relays.filter(({ chains }) => !chains?.every(({ address }) => address));
+  return (named ?? defaulted.find((each) => pinned === `${hostOf(each)}:${portOf(pinned)}`))?.name ?? node.relay;
 }
 
 /** @param chain - as the file has it for this cosigner. @param present - as the cosigner has it */
@@ -39,7 +43,7 @@ export function withRelays(
     );
   });
   const pinned = relays.flatMap(({ name, chains }) => {
-    const [id, served] = [relayIds?.get(name), chains.find(({ chainId }) => chainId === chain.chainId)];
+    const [id, served] = [relayIds?.get(name), chains?.find(({ chainId }) => chainId === chain.chainId)];
     // Helm's values keep no name.
     const relay = cosigner.kubectl === undefined ? name : undefined;
     return id && served ? { address: `tcp://${id}@${served.address}`, relay } : [];

@@ -11,13 +11,16 @@ import { releaseOf, type Wanted } from '../../file/schema.js';
 import { plan } from '../../plan/plan.js';
 import { isSame } from '../../plan/settings.js';
 import type { Plan, PlanOptions, Seen, Step } from '../../plan/types.js';
+import type { WrittenRelay } from '../schema.js';
 import { changeText, configNow, needsRestart } from './config.js';
+import { withDefaults } from './defaults.js';
 import { FUTURE_ID, portsOf } from './entry.js';
 import { pinOf, relayOf } from './nodes.js';
 import { fileProblems, machineProblems, memberProblems, nodesOf } from './problems.js';
 import type { SeenRelay, Situation } from './types.js';
 
-export function planWithRelays(situation: Situation, options: PlanOptions): Plan {
+export function planWithRelays(given: Situation<WrittenRelay>, options: PlanOptions): Plan {
+  const situation = withDefaults(given);
   const { observed, relays } = situation;
   const problems = relays.seen.map((relay) => [...machineProblems(situation, relay)]);
   const fit = relays.seen.filter((_relay, at) => problems[at]?.length === 0);
@@ -42,7 +45,12 @@ export function planWithRelays(situation: Situation, options: PlanOptions): Plan
   ];
   let steps = base.steps.map((step) => withPinText(wanted, observed.seen, step));
   for (const relay of fit) steps = withStepsOf(situation, relay, { steps, later });
-  return { ...base, steps, away, later, notes: [...base.notes, ...notesOf(situation, fit, options)] };
+  const notes = [
+    ...base.notes,
+    ...fit.flatMap((relay) => [...nextSteps(given, relay)]),
+    ...notesOf(situation, options),
+  ];
+  return { ...base, steps, away, later, notes };
 }
 
 /** While a relay's machine is away, a new home gets the pin that t others have. It then alerts until it is admitted. */
@@ -141,14 +149,29 @@ function forHelm(seen: readonly Seen[], { entry, id = 'ID' }: SeenRelay): string
   });
 }
 
-function* notesOf(
-  { wanted, relays }: Situation,
-  fit: readonly SeenRelay[],
-  { only = [] }: PlanOptions,
-): Generator<string> {
-  for (const { name, chains } of fit.map(({ entry }) => entry))
-    for (const { chainId, node } of chains)
+/** What is left to the operator. The cosigners' links show what is done already. */
+function* nextSteps({ wanted, observed }: Situation<WrittenRelay>, { entry, config }: SeenRelay): Generator<string> {
+  const { name, chains } = entry;
+  const running = observed.seen.flatMap(({ status }) => status ?? []);
+  const links = running.flatMap((status) => status.chains).flatMap(({ nodes = [] }) => nodes);
+  const says = (address: string, isMeant: (note: string) => boolean): boolean =>
+    (running.length === 0 && config !== undefined) ||
+    links.some((link) => pinOf(link)?.address === address && isMeant(link.relay ?? 'away'));
+  const closed = chains.flatMap(({ address }) => (says(address, (note) => note !== 'away') ? [] : address));
+  if (closed.length > 0) yield `The cosigners dial the relay ${name} at ${closed.join(', ')}. Open each port to them`;
+  for (const { chainId, address, node } of chains) {
+    const isKept = config?.chains.some((each) => each.chainId === chainId && each.node === node);
+    if (!isKept || !says(address, (note) => note === 'asked' || note === 'spare'))
       yield `The node of ${chainId} on ${name} uses the relay once it is started with this in config.toml: priv_validator_laddr = "${node}"`;
+  }
+  const others = wanted.chains.flatMap(({ chainId }) =>
+    chains.some((each) => each.chainId === chainId) ? [] : chainId,
+  );
+  if (config === undefined && others.length > 0 && wanted.relays?.some((each) => each.name === name && !each.chains))
+    yield `The relay ${name} leaves out ${others.join(', ')}, for which the file names other nodes. To change that, list its chains`;
+}
+
+function* notesOf({ wanted, relays }: Situation, { only = [] }: PlanOptions): Generator<string> {
   for (const { name } of wanted.relays ?? [])
     if (only.length > 0 && !only.includes(name))
       yield `The relay ${name} is left as it is. A new home serves it only after a run that reaches both`;

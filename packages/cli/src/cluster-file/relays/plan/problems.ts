@@ -58,6 +58,8 @@ export function* machineProblems(situation: Situation, relay: SeenRelay): Genera
   if (probe.fitness && running === '' && probe.fitness.systemd < SYSTEMD_MIN)
     yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${probe.fitness.systemd || 'none'}`;
   if (probe.fitness && release && !probe.has.release) yield* installProblems(name, probe.fitness, release);
+  if (entry.chains.length === 0)
+    return yield `${name} has no chain, because the file names other nodes for each. Correct its host, or list its chains`;
   const next = configNow(situation, relay);
   const moves = next.chains.some(({ chainId, listen }) =>
     config?.chains.some((each) => each.chainId === chainId && each.listen !== listen),

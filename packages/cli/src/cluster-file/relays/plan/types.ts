@@ -1,11 +1,12 @@
 /** What the planner knows of the relays. */
 
 import type { RelayConfig } from '@quorumsign/relay/config';
-import type { RelayEntry, Wanted } from '../../file/schema.js';
+import type { Wanted } from '../../file/schema.js';
 import type { Observed, Seen } from '../../plan/types.js';
+import type { Relay } from '../schema.js';
 
-export interface SeenRelay {
-  readonly entry: RelayEntry;
+export interface SeenRelay<Entry = Relay> {
+  readonly entry: Entry;
   readonly probe: NonNullable<Seen['probe']>;
   /** Undefined until its user, a release and its identity are there. */
   readonly id: string | undefined;
@@ -23,16 +24,16 @@ export interface SeenRelay {
   readonly isStale: boolean;
 }
 
-export interface ObservedRelays {
-  readonly seen: readonly SeenRelay[];
+export interface ObservedRelays<Entry = Relay> {
+  readonly seen: readonly SeenRelay<Entry>[];
   /** These are left alone for the rest of the run. */
   readonly failed: readonly { readonly name: string; readonly reason: string; readonly isAway: boolean }[];
   /** By cosigner: the id of its node identity, from its own machine. */
   readonly cosignerIds: ReadonlyMap<string, string>;
 }
 
-export interface Situation {
-  readonly wanted: Wanted;
+export interface Situation<Entry = Relay> {
+  readonly wanted: Omit<Wanted, 'relays'> & { readonly relays?: Entry[] | undefined };
   readonly observed: Observed;
-  readonly relays: ObservedRelays;
+  readonly relays: ObservedRelays<Entry>;
 }
