@@ -1,4 +1,4 @@
-/** Who gives which command. An act is recorded before it takes effect, so that no Ctrl-C leaves a change without a trace. */
+/** Who gives which command. Unless it is urgent, an act is recorded before it takes effect, so no Ctrl-C hides a change. */
 
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';

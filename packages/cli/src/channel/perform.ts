@@ -97,7 +97,8 @@ async function performPart(text: string, home: string, context: CommandContext):
   const { doPart } = await import('@quorumsign/daemon/apply');
   const step = parseJson(z.object({ do: z.string() }), text)?.do ?? '';
   // Every run that changes a machine takes its lease, also one that names no act.
-  const unnamed = step === 'lock' ? newAct('cluster apply, or another command of release 0.4.0', context) : undefined;
+  const unnamed =
+    step === 'lock' ? newAct('cluster apply, or another command that changes the machines', context) : undefined;
   const act = UNRECORDED.includes(step) ? undefined : (context.act ?? unnamed);
   return { json: await recorded({ home, act }, context, () => doPart(context, home, text)), text: '', isJson: true };
 }

@@ -44,10 +44,8 @@ export async function history(
     if (!warned.has(message)) context.stderr.write(withoutControls(`warning: events are left out. ${message}\n`));
     warned.add(message);
   };
-  const [newActs, newEvents] = [
-    reader(paths.acts, nowMs - sinceMs, warn),
-    reader(paths.history, nowMs - sinceMs, warn),
-  ];
+  const newActs = reader(paths.acts, nowMs - sinceMs, warn);
+  const newEvents = reader(paths.history, nowMs - sinceMs, warn);
   const show = (entry: HistoryEntry): void => {
     const text = options.output === 'json' ? JSON.stringify(entry) : withoutControls(`${entry.at}  ${wordsOf(entry)}`);
     context.stdout.write(`${text}\n`);
@@ -110,9 +108,8 @@ export async function auditVerify(
 ): Promise<CommandAnswer> {
   await loadCommandConfig(options.home, context);
   const paths = homePaths(options.home);
-  const [events, acts] = [await verifyHistory(paths.history), await verifyActs(paths.acts)];
-  const [entries, problems] = [events.entries, [...events.problems, ...acts.problems]];
-  const { since } = events;
+  const [{ entries, since, ...events }, acts] = [await verifyHistory(paths.history), await verifyActs(paths.acts)];
+  const problems = [...events.problems, ...acts.problems];
   const counts = [
     since && `${entries} entries since ${since}`,
     acts.since && `${acts.entries} acts since ${acts.since}`,

@@ -23,6 +23,7 @@ it('apply carries the tokens, a new one needs no restart, and none is in a log, 
   const copy = join(lab.cluster.home('beta'), 'notify', 'slack');
   expect([lab.questions, statSync(copy).mode & 0o777]).toEqual([1, 0o600]);
   expect(readFileSync(join(lab.desk, '.gitignore'), 'utf8')).toContain('/secrets/slack\n');
+  for (const messages of Object.values(mocks.got)) messages.length = 0;
   expect(await lab.forward('notify test')).toMatchObject(Array(3).fill({ code: 0 }));
   for (const service of Object.keys(notify)) expect(mocks.got[service], service).toHaveLength(3);
 

@@ -4,7 +4,6 @@
  */
 
 import { asUtf8, refusedUnchanged } from '@quorumsign/base';
-import type { HomeContext } from '@quorumsign/home';
 import { chainOfShardFile, packShard, pointOfShard } from '@quorumsign/home/horcrux';
 import type { z } from 'zod';
 import { readDelivery, storeDelivery } from './delivery.js';
@@ -14,7 +13,6 @@ const bytesOf = (base64: string): Buffer => Buffer.from(base64, 'base64');
 
 /** @returns the point of each shard, in the order of the chains. @throws Problem `REFUSED`, `key` */
 export async function doHorcruxStep(
-  _context: HomeContext,
   home: string,
   { shards, asked: { identifier, epoch, chains, pack } }: z.infer<typeof horcruxStepSchema>,
 ): Promise<{ points: string[] }> {

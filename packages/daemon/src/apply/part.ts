@@ -39,7 +39,7 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   else if (request.do === 'unlock') await releaseLease(home, request.run);
   else if (request.do === 'try-secret') await trySecret(context, home, request.command);
   else await assertLease(home, request.run, now);
-  if (request.do === 'horcrux') return await doHorcruxStep(context, home, request.step);
+  if (request.do === 'horcrux') return await doHorcruxStep(home, request.step);
   if (request.do === 'revision') await addRevision(home, request.revision);
   if (request.do === 'make-secret') await makeSecret(context, home, request.command);
   if (request.do === 'locked-shares') return await readLockedShares(home);

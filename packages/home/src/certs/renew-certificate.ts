@@ -3,7 +3,7 @@
  * authority issues it, with the same name and cluster.
  *
  * The key is always new, too. Certificates cannot be revoked here. So if somebody has copied the
- * key, only the end of the certificate shuts them out. A renewal with the same key would let them
+ * key, only its expiry or a new CA shuts them out. A renewal with the same key would let them
  * in for another two years. A new key costs nothing: the peers do not remember the old one. They
  * check only which authority issued the certificate, and for which name.
  *

@@ -123,17 +123,18 @@ export async function writeShares(
   texts: ReadonlyMap<string, string>,
   keys: { readonly homeKey: HomeKey; readonly backup: readonly string[] },
 ): Promise<void> {
-  const shares: EncryptedShare[] = [];
-  for (const [file, text] of texts) {
-    const content = await lockShare(text, keys);
-    if (content !== undefined) shares.push({ file, content });
-  }
-  await updateShares(shares);
+  await updateShares(texts, (text) => lockShare(text, keys));
 }
 
-/** As {@link writeShares}, for shares that are encrypted already. */
-export async function updateShares(shares: readonly EncryptedShare[]): Promise<void> {
-  const spares = await findSpareFiles(shares.map(({ file }) => file));
-  for (const { file, content } of shares)
-    for (const each of [...(spares.get(file) ?? []), file]) await updatePrivateFile(each, content);
+/** @param shares - by file. @param lock - gives the new content of one, or undefined to leave it */
+export async function updateShares<Share>(
+  shares: ReadonlyMap<string, Share>,
+  lock: (share: Share) => Promise<Uint8Array | undefined>,
+): Promise<void> {
+  const spares = await findSpareFiles([...shares.keys()]);
+  for (const [file, share] of shares) {
+    const locked = await lock(share);
+    if (locked === undefined) continue;
+    for (const each of [...(spares.get(file) ?? []), file]) await updatePrivateFile(each, locked);
+  }
 }

@@ -88,11 +88,11 @@ export async function usePreparedHomeKey(
   const shares = (await sharesOfHomeKey(directory)).map(({ file, content }) => {
     const found = relocked.find(({ before }) => before.equals(content));
     if (found === undefined) throw refusedUnchanged(`${file} has changed meanwhile`);
-    return { file, content: found.after };
+    return [file, found.after] as const;
   });
   await replacePrivateFile(join(directory, HOME_KEY_FILE), locked);
   await removeHeldShares(directory);
-  await updateShares(shares);
+  await updateShares(new Map(shares), async (content) => content);
 }
 
 /** All that a new key of the home has to open. @throws Problem `key` */

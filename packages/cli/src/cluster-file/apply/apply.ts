@@ -21,17 +21,9 @@ import { Session } from './session.js';
 import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from './starts.js';
 
 /** These touch no cosigner that runs, so all machines take them at once. */
-const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'reseal', 'start', 'backup'];
+const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'reseal', 'start', 'backup', 'on-call'];
 /** No step of these kinds changes what the next one of its kind rests on. */
-const TOGETHER: readonly Step['kind'][] = [
-  ...AT_ONCE,
-  'backup-key',
-  'accept',
-  'settings',
-  'certificate',
-  'tokens',
-  'on-call',
-];
+const TOGETHER: readonly Step['kind'][] = [...AT_ONCE, 'backup-key', 'accept', 'settings', 'certificate', 'tokens'];
 /** Far above the steps and waits of the largest cluster. */
 const ROUNDS_MAX = 5000;
 
@@ -136,18 +128,11 @@ async function begin(
   const horcrux = await findHorcrux(session);
   session.wanted = { ...session.wanted, horcrux };
   const certificates = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
+  const options = { only, renew, goBack, certificates, leavesKeys: keyring !== undefined };
   const planNow = (isLocked: boolean): Plan =>
     planWithRelays(
       { wanted: session.wanted, observed: session.observed, relays: relays.observed },
-      {
-        only,
-        renew,
-        goBack,
-        certificates,
-        isLocked,
-        leavesKeys: keyring !== undefined,
-        nowMs: context.now().getTime(),
-      },
+      { ...options, isLocked, nowMs: context.now().getTime() },
     );
   return { session, relays, look, planNow };
 }

@@ -16,7 +16,7 @@ import type { Step } from '../plan/types.js';
 import { fetchBackup } from './backups.js';
 import { admit, approve, deal, settingsText } from './deliveries.js';
 import { issueCertificate, makeBackupKey, sealKeys } from './offline.js';
-import { makeSecret, replaceSecret, trySecret } from './secret.js';
+import { makeSecret, prepareSecret, trySecret } from './secret.js';
 import type { Session } from './session.js';
 import { activate } from './starts.js';
 
@@ -48,7 +48,8 @@ async function take(session: Session, step: Step): Promise<void> {
     case 'secret':
       return await makeSecret(session, host());
     case 'new-secret':
-      return await replaceSecret(session, host());
+      // Whether it may start is for the planner to say.
+      return await (await prepareSecret(session, host()))('');
     case 'reseal':
       return void (await host().script('reseal', []));
     case 'backup-key':

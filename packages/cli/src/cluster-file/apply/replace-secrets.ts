@@ -21,15 +21,10 @@ import { SERVICE } from '../machines/service.js';
 import { UNFINISHED_REPLACEMENT } from '../offline/find.js';
 import { areInUse, retire, retiredIn, useNewKeys } from '../offline/retire.js';
 import { refresh } from '../operations/keys.js';
-import { awaitedEpoch, isLinked, statusesOf } from '../plan/quorum.js';
-import {
-  bothCas,
-  newBackupKeys,
-  planReplacement,
-  type ReplacementStep,
-  replacementProblems,
-} from '../plan/replacement.js';
-import { settingEdits } from '../plan/settings.js';
+import { awaitedEpoch, awaitedLinks, statusesOf } from '../plan/quorum.js';
+import { bothCas, planReplacement, type ReplacementStep, replacementProblems } from '../plan/replacement.js';
+import { newBackupKeys, settingEdits } from '../plan/settings.js';
+import { stepText } from '../plan/text.js';
 import { fetchNewBackups } from './backups.js';
 import { assertNothingOwed } from './deliveries.js';
 import { makeBackupKey, makeCa, makeIgnoredDirectory } from './offline.js';
@@ -103,8 +98,8 @@ async function readNote(file: string): Promise<Record<string, string> | undefine
   return z.record(z.string(), z.string()).safeParse(jsonIn(await readFile(file, 'utf8').catch(() => ''))).data;
 }
 
-function lineOf({ hosts }: Session, { name, text }: ReplacementStep): string {
-  return `${(name || 'here').padEnd(Math.max(4, ...hosts.map((each) => each.name.length)))}  ${text}`;
+function lineOf({ hosts }: Session, step: ReplacementStep): string {
+  return stepText(step, Math.max(4, ...hosts.map(({ name }) => name.length)));
 }
 
 /** @returns the number of the new epoch */
@@ -183,11 +178,8 @@ async function waitFor(session: Session, awaited: () => string | undefined): Pro
   const endMs = context.now().getTime() + WAIT_MS_MAX;
   for (let told: string | undefined; ; await context.sleep(LOOK_MS)) {
     await look(session);
-    const { seen } = session.observed;
-    const unready = seen.find(
-      ({ name, status }) => !status?.ready || seen.some((each) => each.name !== name && !isLinked(status, each.name)),
-    );
-    const what = unready ? `${unready.name} to be ready and connected` : awaited();
+    const names = session.hosts.map(({ name }) => name);
+    const what = awaitedLinks(session.observed, names) ?? awaited();
     if (what === undefined) return;
     if (context.now().getTime() > endMs)
       throw refused(`Waited ${WAIT_MS_MAX / 1000} s for ${what}. See quorumsign status`);

@@ -89,9 +89,3 @@ export async function prepareSecret(session: Session, host: Host): Promise<(then
   return async (then) =>
     void (await host.script('use-secret', [then, ...host.command(['cluster', 'part', '/dev/stdin'])], { stdin }));
 }
-
-/** For a stopped cosigner. Whether it may start is for the planner to say. @throws as `prepareSecret` */
-export async function replaceSecret(session: Session, host: Host): Promise<void> {
-  const use = await prepareSecret(session, host);
-  await use('');
-}

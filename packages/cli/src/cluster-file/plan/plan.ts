@@ -62,19 +62,12 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
   if (refusals.length === 0 && seen.length > 0) planSteps(draft);
   planSeal(draft);
   refuseGoingBack(draft);
-  const lastApply = lastApplyOf(seen);
+  const known = { away, lastApply: lastApplyOf(seen) };
   // A misplaced key may be what a refusal misses.
   if (refusals.length > 0)
-    return {
-      steps: [],
-      refusals: [...new Set(refusals)],
-      away,
-      later: [],
-      notes: [...(wanted.misplaced ?? [])],
-      lastApply,
-    };
+    return { steps: [], refusals: [...new Set(refusals)], ...known, later: [], notes: [...(wanted.misplaced ?? [])] };
   const { steps, later, notes, otherKeys } = draft;
-  return { steps, refusals, away, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys, lastApply };
+  return { steps, refusals, ...known, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys };
 }
 
 function planSteps(draft: Draft): void {

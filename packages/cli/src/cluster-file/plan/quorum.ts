@@ -15,7 +15,7 @@ export function isLinked(status: ReportedStatus | undefined, name: string): bool
 }
 
 /** A machine's own word counts. For an absent one, every cosigner that runs must have heard from it. */
-export function statusOf({ seen }: Draft, name: string): ReportedStatus | undefined {
+export function statusOf({ seen }: Pick<Draft, 'seen'>, name: string): ReportedStatus | undefined {
   const own = seen.find((each) => each.name === name);
   if (own !== undefined) return own.status;
   // A cosigner keeps the others' answers for a moment, but knows at once that a connection has ended.
@@ -34,7 +34,7 @@ export function awaitedOfAll(draft: Draft, names: readonly string[]): string | u
   return awaitedLinks(draft, names) ?? awaitedEpoch(draft);
 }
 
-export function awaitedLinks(draft: Draft, names: readonly string[]): string | undefined {
+export function awaitedLinks(draft: Pick<Draft, 'seen'>, names: readonly string[]): string | undefined {
   for (const name of names) {
     const status = statusOf(draft, name);
     if (!status?.ready) return `${name} to be ready`;

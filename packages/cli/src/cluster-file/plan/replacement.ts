@@ -14,7 +14,7 @@ import { NEW_PASSPHRASE_BY_HAND } from '../machines/secret-scripts.js';
 import { lockedOut } from './fitness.js';
 import { statusesOf } from './quorum.js';
 import { homeProblems, identityProblems, sharesCa } from './refusals.js';
-import { isSame } from './settings.js';
+import { isSame, namesBackupKeys, newBackupKeys } from './settings.js';
 import type { Observed, Seen } from './types.js';
 
 const BY_HAND = 'docs/members.md#secrets-by-hand';
@@ -50,7 +50,7 @@ function problemOf({ cosigners, threshold, settings }: Wanted, machine: Seen): s
   const { name, entry, epoch } = machine;
   const namesOf = (members: readonly { name: string }[]): string[] => members.map((each) => each.name).sort();
   if (serviceOf(entry) === 'helm') return `${name} is a pod, and Helm has its certificates and keys. See ${BY_HAND}`;
-  if ((entry.settings?.keys?.backup ?? settings?.keys?.backup)?.length)
+  if (namesBackupKeys({ settings }, entry))
     return 'The file names keys.backup, and cluster apply would bring those back. Take that setting out of the file';
   if (!isSame([namesOf(epoch?.members ?? []), epoch?.threshold], [namesOf(cosigners), threshold]))
     return 'The members or the threshold are not those of the file. Run quorumsign cluster apply first';
@@ -102,10 +102,6 @@ function whyByHand({ threshold, cosigners }: Wanted, { entry, settings, probe }:
   if (settings?.keys?.passphraseCommand) return 'a secret store has its passphrase';
   if ((probe?.fitness?.credential ?? 'other') === 'other') return 'its unit has a credential of another kind';
   return threshold === cosigners.length ? 'the cluster cannot sign while it is stopped' : undefined;
-}
-
-export function newBackupKeys({ backupKeys }: Wanted, cosigner: string): string[] {
-  return backupKeys.flatMap(({ name, recipient }) => (name === cosigner && recipient) || []);
 }
 
 /** A home takes at most four. So the CA of a replacement that was given up goes, unless something rests on it. */

@@ -21,7 +21,7 @@ export function settingsFor(
   const { cluster, cosigner, threshold, cosigners } = present;
   const given = { ...wanted.settings, ...entry.settings };
   const keys = { ...wanted.settings?.keys, ...entry.settings?.keys };
-  const made = new Set(wanted.backupKeys?.flatMap(({ name, recipient }) => (name === entry.name && recipient) || []));
+  const made = new Set(newBackupKeys(wanted, entry.name));
   const backupKeys = [keys.backup, present.keys?.backup].find((list) => list?.length) ?? [...made];
   // A home with key shares in the clear takes a backup key only beside this setting.
   const needsSetting = wanted.hasClearShares?.includes(entry.name) && backupKeys.length > 0;
@@ -52,6 +52,15 @@ export function settingsFor(
     },
     chains,
   };
+}
+
+/** The public keys of a cosigner's backup keys in `offline`. */
+export function newBackupKeys({ backupKeys = [] }: Described, cosigner: string): string[] {
+  return backupKeys.flatMap(({ name, recipient }) => (name === cosigner && recipient) || []);
+}
+
+export function namesBackupKeys({ settings }: Pick<Described, 'settings'>, entry: CosignerEntry): boolean {
+  return Boolean((entry.settings?.keys?.backup ?? settings?.keys?.backup)?.length);
 }
 
 /** Under `settings`, it names files on the machine. The files of the whole cluster's have one place in each home. */

@@ -73,21 +73,10 @@ export interface MemberChange {
 }
 
 export type Action =
-  | {
-      readonly kind:
-        | 'install'
-        | 'secret'
-        | 'new-secret'
-        | 'reseal'
-        | 'backup-key'
-        | 'seal'
-        | 'accept'
-        | 'pin'
-        | 'start';
-    }
+  | { readonly kind: 'install' | 'secret' | 'reseal' | 'backup-key' | 'seal' | 'accept' | 'pin' | 'start' }
   /** From `stopBySeconds` on, the machine refuses. It is missing for a run that needs no turn. */
   | { readonly kind: 'restart'; readonly stopBySeconds?: number | undefined }
-  | { readonly kind: 'certificate' | 'withdraw' | 'backup' | 'wait' }
+  | { readonly kind: 'certificate' | 'new-secret' | 'withdraw' | 'backup' | 'wait' }
   /** With `homes`, the delivery also has each cosigner's first home. */
   | { readonly kind: 'deal'; readonly epoch: Epoch; readonly chainIds: string[]; readonly homes?: Settings[] }
   | { readonly kind: 'settings'; readonly settings: Settings; readonly needs: 'reload' | 'restart' }

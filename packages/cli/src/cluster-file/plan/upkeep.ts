@@ -3,13 +3,13 @@
 import { NEED_A_RESTART, withoutRestart } from '@quorumsign/daemon/apply';
 import { mayStop } from '@quorumsign/daemon/status';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
-import { type CosignerEntry, releaseOf, type Settings, serviceOf, type Wanted } from '../file/schema.js';
+import { releaseOf, type Settings, serviceOf } from '../file/schema.js';
 import { keptNotes, unwatched } from './endpoints.js';
 import { isLost } from './fitness.js';
 import { lacksBackupKey } from './homes.js';
 import { GIVE_PASSPHRASE } from './offline.js';
 import { awaitedEpoch, statusesOf, statusOf, stopBySeconds, TURN_SECONDS } from './quorum.js';
-import { differences, droppedNodes, settingEdits, settingsFor } from './settings.js';
+import { differences, droppedNodes, namesBackupKeys, settingEdits, settingsFor } from './settings.js';
 import type { Draft, Seen } from './types.js';
 import { isPlanned } from './types.js';
 
@@ -136,10 +136,6 @@ function changeText(draft: Draft, machine: Seen, settings: Settings): string {
   return [...lists, ...new Set(changes.sort())].join('\n');
 }
 
-function namesBackupKeys({ settings }: Wanted, entry: CosignerEntry): boolean {
-  return Boolean((entry.settings?.keys?.backup ?? settings?.keys?.backup)?.length);
-}
-
 /** A cosigner whose upgrade waits gets no other settings, but every release can drop a chain. */
 export function planRemovals({ wanted, steps, later }: Draft, { name, settings: present, running }: Seen): void {
   if (present === undefined) return;
@@ -147,15 +143,9 @@ export function planRemovals({ wanted, steps, later }: Draft, { name, settings: 
   const chains = present.chains.filter(({ chainId }) => !wanted.remove?.chains?.includes(chainId));
   const settings = { ...present, chains };
   const removed = [...new Set([present, running ?? present].flatMap((each) => differences(each, settings).removed))];
+  const [text, edits] = [`${STOP} ${removed.join(', ')}`, settingEdits(present, settings)];
   if (removed.length > 0 && chains.length > 0)
-    steps.push({
-      kind: 'settings',
-      name,
-      text: `${STOP} ${removed.join(', ')}`,
-      settings,
-      needs: 'reload',
-      edits: settingEdits(present, settings),
-    });
+    steps.push({ kind: 'settings', name, text, settings, needs: 'reload', edits });
 }
 
 /** Written is not in effect. The cosigner itself says what it signs, and the operator may start another signer next. */
