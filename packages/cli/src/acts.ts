@@ -21,12 +21,13 @@ export function actOf(row: Row, given: Values, context: CommandContext, reason?:
   if (urgency === undefined) return undefined;
   const carried = carriedAct(context);
   if (carried !== undefined) return carried;
-  const words = Object.entries(fieldsOf(row)).flatMap(([key, { isArgument, isSentAsText }]) =>
+  const words = Object.entries(fieldsOf(row)).flatMap(([key, { isArgument, isSentAsText, word = '' }]) =>
     [given[key] ?? []].flat().flatMap((value) => {
       if (typeof value === 'boolean') return value ? `--${dashed(key)}` : [];
-      // A request has the content of the file here.
-      const word = isSentAsText && /[{\n]/.test(String(value)) ? 'FILE' : shellWord(String(value));
-      return isArgument ? word : `--${dashed(key)} ${word}`;
+      // A URL may have a token. People type a secret in place of its file, and a request has the file's content.
+      const hidden = /url|file/.exec(word)?.[0] ?? (isSentAsText && /[{\n]/.test(`${value}`) ? 'file' : undefined);
+      const shown = hidden?.toUpperCase() ?? shellWord(String(value));
+      return isArgument ? shown : `--${dashed(key)} ${shown}`;
     }),
   );
   return { ...newAct([row.name, ...words].join(' '), context), urgency, reason: reason && cut(reason) };

@@ -297,3 +297,15 @@ it('a run that is killed after each change is finished by the next, and a recove
   await day.recover('--rehearse');
   await expectSigns();
 }, 600_000);
+
+it('a machine that dies in the middle of a replacement is replaced, and the run then ends', async () => {
+  lab.between = (call, pass) => (call.what === 'certificate' ? Promise.resolve(GONE) : asRoot(call, pass));
+  await expect(replace('the passphrase of the bad day')).rejects.toThrow();
+  lab.between = asRoot;
+  lab.endProcess();
+  await lab.cluster.stopOne('gamma');
+  lab.file.cosigners[2] = { ...(await lab.entry('delta')), replaces: 'gamma' };
+  expect(await lab.apply()).toMatchObject({ refusals: [], later: [] });
+  await replace('the passphrase of the bad day');
+  expect(existsSync(here(UNFINISHED))).toBe(false);
+});

@@ -1,10 +1,14 @@
 /** Records an act in a home whose cosigner does not take it. An export, a reset and a recovery need it stopped. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, silentLogger, systemClock } from '@quorumsign/base';
 import { assertNotRootIn, type HomeContext, homePaths, loadUsableConfig } from '@quorumsign/home';
 import { type ActEvent, appendAct } from '@quorumsign/home/history';
 import { createAddressBook } from '@quorumsign/net/dial';
 import { NotifyWatch } from '../notify/notify-watch.js';
+
+/** The operator of a pause waits for the answer. */
+const MESSAGE_MS_MAX = 2000;
 
 /** @returns what has failed, in words. The act goes on all the same, because it may be the repair */
 export async function recordStopped(
@@ -25,6 +29,7 @@ export async function recordStopped(
   if (config === undefined) return problems;
   const deps = { home, clock: systemClock, logger: silentLogger, now: () => context.now() };
   const notify = new NotifyWatch(config, { ...deps, addressBook: createAddressBook(deps) });
-  const undelivered = await notify.announce(act).finally(() => notify.stop());
+  const late = act.urgency === 'wakes' ? [] : [sleep(MESSAGE_MS_MAX, ['a receiver in time'], { ref: false })];
+  const undelivered = await Promise.race([notify.announce(act), ...late]).finally(() => notify.stop());
   return [...problems, ...undelivered.map((each) => `No message of this command has reached ${each}`)];
 }

@@ -1,5 +1,6 @@
 /** The shape of cluster.yaml. Chain entries and settings are those of quorumsign.yaml. */
 
+import { posix } from 'node:path';
 import {
   asHttp,
   CHAINS_MAX,
@@ -139,10 +140,15 @@ export const clusterSchema = fields.superRefine((file, context) => {
     for (const [id, { rpc }] of Object.entries(chains))
       add([...path, 'chains', id], ids.includes(id) ? secretProblem(rpc) : 'the file has no such chain');
   }
-  for (const [at, { chainId, key, keyFile, keyOf, rpc }] of file.chains.entries()) {
+  for (const [at, { chainId, key, keyFile, keyOf, rpc, oldSigner }] of file.chains.entries()) {
     const path = ['chains', at];
     add(path, typedNameProblem(chainId) ?? secretProblem(rpc));
     if (ids.indexOf(chainId) < at || file.remove?.chains?.includes(chainId)) add(path, `the file has ${chainId} twice`);
+    // A state names no chain, so the floor of a copied entry could be too low.
+    const state = oldSigner && `state ${oldSigner.ssh.replace(/.*@/, '')} ${posix.normalize(oldSigner.state)}`;
+    if (state && seen.has(state))
+      add([...path, 'oldSigner'], 'another chain has the same state file. Give each its own');
+    if (state) seen.add(state);
     if (keyFile !== undefined && (key ?? keyOf) !== undefined) add(path, 'give only one of keyFile, key and keyOf');
   }
   const entries = [...file.chains, ...file.cosigners.flatMap(({ chains = {} }) => Object.values(chains))];

@@ -54,7 +54,9 @@ export async function resume(session: Session, request: OperationRequest<'resume
   const oldState = readOldStates(session, hasFloor ? [] : chosen.chainIds);
   const one = async (chainId: string, options?: RunOnOptions): Promise<Answer> => {
     const state = await oldState(chainId, options?.onSays ?? session.context.tell);
-    const own = { ...operation, chainId, ...(state !== undefined && { state }) };
+    // Without a state, the cosigner waits for quiet blocks, and would refuse a word about that state.
+    const given = state === undefined ? !hasFloor && { stoppedCleanly: undefined } : { state };
+    const own = { ...operation, chainId, ...given };
     return { ...(await inTurn(session, { operation: own, output }, isUnconfirmed, options)), chainId };
   };
   const answers = isMany(input) ? await onChains(session, chosen, one) : await one(input.chainId);

@@ -46,14 +46,15 @@ export function revisionsOf(seen: readonly Seen[]): Revision[] {
 export function refuseGoingBack({ seen, steps, options, refusals }: Draft): void {
   if (options.goBack) return;
   const revisions = revisionsOf(seen);
-  const undone = steps
-    .flatMap(({ edits = [] }) => edits)
-    .flatMap(({ text, set }) => {
-      const last = set && revisions.find((each) => each.set.includes(set) || each.left.includes(set));
-      return last && !last.set.includes(set)
-        ? `${text} would undo what ${JSON.stringify(last.by)} did at ${last.at}`
-        : [];
-    });
+  const undone = steps.flatMap(({ name, edits = [] }) =>
+    edits.flatMap(({ text, set = '' }) => {
+      const last = revisions.find((each) => each.set.includes(set) || each.left.includes(set));
+      // A value that only another cosigner has left may be one of that cosigner's own settings.
+      const hasLeft = seen.some((each) => each.name === name && each.revisions?.some(({ left }) => left.includes(set)));
+      if (!hasLeft || last === undefined || last.set.includes(set)) return [];
+      return `${text} would undo what ${JSON.stringify(last.by)} did at ${last.at}`;
+    }),
+  );
   if (undone.length > 0)
     refusals.push(
       ...undone,

@@ -8,6 +8,7 @@ import { plainEndpoints } from './endpoints.js';
 import { lacksBackupKey, planSecrets, startStep } from './homes.js';
 import { GIVE_PASSPHRASE } from './offline.js';
 import { awaitedLinks, hasWholeQuorum, isLinked } from './quorum.js';
+import { GONE_WITH_CA, hasIssued } from './replacement.js';
 import { firstSettings, isSame } from './settings.js';
 import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
 import { neverMet, otherChangeText, planOpenings, planWithdrawals } from './unfinished.js';
@@ -201,7 +202,13 @@ function planNewcomers(
     empty.filter((each) => !(isPod(each) && isClear)),
   );
   if (wanted.caKey === undefined && !empty.every(isPod))
-    refusals.push(`A new cosigner needs a certificate. Bring the cluster's CA back to ${wanted.offline}/ca`);
+    refusals.push(
+      `A new cosigner needs a certificate. Bring the cluster's CA back to ${wanted.offline}/ca, or see ${GONE_WITH_CA}`,
+    );
+  // A replacement of the secrets may have been cut short, and a new home trusts only the new CA.
+  for (const machine of wanted.offlineCa && !empty.every(isPod) ? draft.seen : [])
+    if (machine.epoch && machine.certificate && !isPod(machine) && !hasIssued(wanted.offlineCa ?? '', machine))
+      steps.push({ kind: 'certificate', name: machine.name, text: 'take a certificate of the new CA' });
   // Nothing else is taken from the proposer, which may be compromised. Its endpoints count if the file has none.
   const chains = (proposer.settings?.chains ?? []).map(({ chainId, floor, standBy, rpc }) => ({
     chainId,

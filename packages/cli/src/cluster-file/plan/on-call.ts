@@ -22,6 +22,9 @@ export function planOnCall({ wanted: { onCall }, steps, notes, refusals }: Draft
     refusals.push(
       'The cluster has keys of onCall, and the file has none. Is the file old? Add them, or write onCall: []',
     );
+  // Each administrator would see only the keys of their own login, and none could take another's away.
+  if (onCall?.length && entry.sudo && !entry.ssh.includes('@'))
+    refusals.push(`onCall needs one login that all administrators share. Name its user in the ssh of ${name}`);
   const lines = (onCall ?? []).map((person) => {
     const [type, body = ''] = person.key.trim().split(/\s+/);
     // sshd takes the first line of a key. So this would restrict nothing, or lock an administrator out.

@@ -17,6 +17,7 @@ import { homeProblems, identityProblems, sharesCa } from './refusals.js';
 import { isSame, namesBackupKeys, newBackupKeys } from './settings.js';
 import type { Observed, Seen } from './types.js';
 
+export const GONE_WITH_CA = 'docs/members.md#a-machine-is-gone-and-the-ca-too';
 const BY_HAND = 'docs/members.md#secrets-by-hand';
 
 export interface Replacement {
@@ -38,7 +39,10 @@ export interface ReplacementStep {
 
 export function replacementProblems(wanted: Wanted, { seen, away, unreadable }: Observed): string[] {
   const problems = [
-    ...away.map(({ name, reason }) => `${name} is away, and would keep the old secrets: ${reason}`),
+    ...away.map(
+      ({ name, reason }) =>
+        `${name} is away, and would keep the old secrets: ${reason}. If it is gone for good, see ${GONE_WITH_CA}`,
+    ),
     ...unreadable.map(({ name, reason }) => `${name}: ${reason}`),
     ...identityProblems(wanted, seen),
   ];
@@ -53,7 +57,7 @@ function problemOf({ cosigners, threshold, settings }: Wanted, machine: Seen): s
   if (namesBackupKeys({ settings }, entry))
     return 'The file names keys.backup, and cluster apply would bring those back. Take that setting out of the file';
   if (!isSame([namesOf(epoch?.members ?? []), epoch?.threshold], [namesOf(cosigners), threshold]))
-    return 'The members or the threshold are not those of the file. Run quorumsign cluster apply first';
+    return `The members or the threshold are not those of the file. Run quorumsign cluster apply first. Without the CA, see ${GONE_WITH_CA}`;
   if (machine.revisions === undefined) return `The release of ${name} cannot replace secrets. Upgrade it first`;
   if (machine.status === undefined) return `${name} does not run. Start it, as with quorumsign cluster apply`;
   if (machine.homeKey === undefined) return `The key shares of ${name} are not encrypted to a home key. See ${BY_HAND}`;
@@ -89,7 +93,7 @@ export function planReplacement(
     const reason = whyByHand(fresh, machine);
     if (reason === undefined) steps.push({ kind: 'secret', name, text: 'restart with a new passphrase and home key' });
     else {
-      const text = `YOU give it a new passphrase and home key, because ${reason}: ${NEW_PASSPHRASE_BY_HAND}`;
+      const text = `YOU give it a new passphrase and home key, because ${reason}. See ${NEW_PASSPHRASE_BY_HAND}`;
       steps.push({ kind: 'by-hand', name, text });
     }
   }
@@ -101,7 +105,9 @@ function whyByHand({ threshold, cosigners }: Wanted, { entry, settings, probe }:
   if (serviceOf(entry) !== 'systemd') return 'you start it yourself';
   if (settings?.keys?.passphraseCommand) return 'a secret store has its passphrase';
   if ((probe?.fitness?.credential ?? 'other') === 'other') return 'its unit has a credential of another kind';
-  return threshold === cosigners.length ? 'the cluster cannot sign while it is stopped' : undefined;
+  return threshold === cosigners.length
+    ? 'NOTHING IS SIGNED while it is stopped. Rather add a cosigner with cluster apply, and run this again'
+    : undefined;
 }
 
 /** A home takes at most four. So the CA of a replacement that was given up goes, unless something rests on it. */
@@ -118,7 +124,7 @@ function casIn(pem = ''): string[] {
   return pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
 }
 
-function hasIssued(ca: string, { name, certificate }: Seen): boolean {
+export function hasIssued(ca: string, { name, certificate }: Seen): boolean {
   if (!ca || !certificate) return false;
   const [own] = readNodeCertificates(`the certificate of ${name}`, certificate);
   return readNodeCertificates('a CA', ca).some((issuer) => own !== undefined && isIssuedBy(own, issuer));

@@ -1,6 +1,7 @@
 /** Finds and opens the backup of a lost home, in memory. */
 
 import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { isProblem, messageOf, usageError } from '@quorumsign/base';
 import type { KnownRecord } from '@quorumsign/core';
 import { backedUpHome } from '@quorumsign/daemon/apply';
@@ -19,6 +20,7 @@ import type { CertificateWithKey } from '@quorumsign/net/pki';
 import { settingsText } from '../apply/deliveries.js';
 import type { Session } from '../apply/session.js';
 import { type CosignerEntry, leavers, type Wanted } from '../file/schema.js';
+import { UNFINISHED_REPLACEMENT } from '../offline/find.js';
 import { sharesCa } from '../plan/refusals.js';
 import { settingsFor } from '../plan/settings.js';
 import type { BackedUpRecords, Backup } from './plan/types.js';
@@ -121,6 +123,11 @@ export async function openNewest(
 async function open(session: Session, entry: CosignerEntry, file: string, passphrase?: string): Promise<Opened> {
   const [{ wanted, keyring }, { name }] = [session, entry];
   const unlocked = await unlock(session, file, passphrase);
+  const unfinished = join(wanted.offline, UNFINISHED_REPLACEMENT);
+  if (unlocked === undefined && existsSync(unfinished))
+    throw new Error(
+      `its key may be in ${unfinished}. Copy those keys into ${wanted.offline}, and give the new passphrase`,
+    );
   if (unlocked === undefined)
     throw new Error(
       `no key in ${wanted.offline} opens it. ${keyring.problems.length > 0 ? 'Its key may be one that this passphrase does not open' : `Put the backup key of ${name} there, as ${name}-backup.key`}. If it was made with a passphrase, give --backup-passphrase ${name}=FILE`,

@@ -84,7 +84,9 @@ export async function clusterReplaceSecrets(
     `The secrets are replaced. The key shares are of epoch ${epoch}, and their backups were opened and checked.`,
     `Commit ${pin}: until they have it, your colleagues cannot even pause. Copy ${offline} and ${backups} to your second place.`,
     ...(retired.length > 0
-      ? [`Then delete ${retired.join(' and ')}, and every other copy of old keys and backups.`]
+      ? [
+          `Then delete ${retired.join(' and ')}, and every other copy of old keys and backups. Keep one that has a key which the cluster lacks: quorumsign backup verify names its keys.`,
+        ]
       : []),
   ];
   return { json: { ...done, warning: STILL_HELD }, text: [...lines, '', STILL_HELD].join('\n') };

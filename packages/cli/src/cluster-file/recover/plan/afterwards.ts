@@ -1,6 +1,7 @@
 /** What keeps a recovered cluster from getting all its members back in the same run. */
 
 import { serviceOf } from '../../file/schema.js';
+import { GONE_WITH_CA } from '../../plan/replacement.js';
 import { emptyMachines, namedIn, PODS } from './machines.js';
 import type { Forecast, Survey } from './types.js';
 
@@ -34,7 +35,9 @@ export function leftToOperator(
     if (empty.includes(machine) && namedIn(flags).includes(name) && !flags.destroyed.includes(name))
       return `The old disk of ${name} may come back, so it gets no new home yet. When the others sign, run ${APPLY}`;
     if (empty.includes(machine))
-      return caProblem === undefined ? [] : `${name} gets a new home from ${APPLY}, which needs the CA. ${NEW_CA}`;
+      return caProblem === undefined
+        ? []
+        : `${name} gets a new home from ${APPLY}, which needs the CA. If that is lost, see ${GONE_WITH_CA}`;
     return machine.admitted
       ? []
       : `${name} is not recovered, so do not start it. When the others sign, move its home's content away, and ${serviceOf(entry) === 'operator' ? RENEW : `run ${APPLY}`}`;
