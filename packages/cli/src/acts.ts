@@ -19,8 +19,6 @@ const ANSWER_MS_MAX = { silent: 3000, message: 3000, wakes: 15_000 };
 export function actOf(row: Row, given: Values, context: CommandContext, reason?: string): Act | undefined {
   const urgency = urgencyOf(row, given);
   if (urgency === undefined) return undefined;
-  const carried = carriedAct(context);
-  if (carried !== undefined) return carried;
   const words = Object.entries(fieldsOf(row)).flatMap(([key, { isArgument, isSentAsText, word = '' }]) =>
     [given[key] ?? []].flat().flatMap((value) => {
       if (typeof value === 'boolean') return value ? `--${dashed(key)}` : [];
@@ -30,7 +28,8 @@ export function actOf(row: Row, given: Values, context: CommandContext, reason?:
       return isArgument ? shown : `--${dashed(key)} ${shown}`;
     }),
   );
-  return { ...newAct([row.name, ...words].join(' '), context), urgency, reason: reason && cut(reason) };
+  const what = [row.name, ...words].join(' ');
+  return carriedAct(context) ?? { ...newAct(what, context), urgency, reason: reason && cut(reason) };
 }
 
 /** That of the operator, if a slow login has carried the request as a command. A flag would be refused by release 0.4.0. */
@@ -43,16 +42,9 @@ export function newAct(what: string, { environment, randomBytes }: CommandContex
   return { id: Buffer.from(randomBytes(8)).toString('hex'), what: cut(what), by: cut(by), urgency: 'message' };
 }
 
-export interface Recording {
-  readonly home: string;
-  readonly act: Act | undefined;
-  /** Votes are missed meanwhile, so the work does not wait for the entry. */
-  readonly isUrgent?: boolean | undefined;
-}
-
-/** Does `work`, and leaves an entry in the home. A failure gets a second one. */
+/** Does `work`, and leaves an entry in the home. A failure gets a second one. Urgent work does not wait for the first. */
 export async function recorded<Answer>(
-  { home, act, isUrgent }: Recording,
+  { home, act, isUrgent }: Pick<Row, 'isUrgent'> & { readonly home: string; readonly act: Act | undefined },
   context: CommandContext,
   work: () => Promise<Answer>,
 ): Promise<Answer> {

@@ -137,13 +137,14 @@ async function runRow(row: Row, command: Command, context: CommandContext): Prom
   // Most commands leave no entry, and need not load the code for it.
   const acts = urgencyOf(row, given) && (await import('./acts.js'));
   const act = acts?.actOf(row, given, context, reason);
-  const here = async () => (await row.handler?.())?.(withDefaults(fieldsOf(row), given), options, { ...context, act });
-  const isForCluster = file !== undefined || row.input?.file?.default === DEFAULT_FILE;
-  const inHome = () =>
-    acts && home && !isForCluster ? acts.recorded({ home, act, isUrgent: row.isUrgent }, context, here) : here();
-  const answer = await (file === undefined
-    ? inHome()
-    : runWithFile(row, { command, given, file }, options, { ...context, act }));
+  const acting = { ...context, act };
+  const run = async (): Promise<CommandAnswer | ExitCode | undefined> =>
+    file === undefined
+      ? await (await row.handler?.())?.(withDefaults(fieldsOf(row), given), options, acting)
+      : await runWithFile(row, { command, given, file }, options, acting);
+  // With the cluster's file, each machine records the act by itself.
+  const isInHome = home && file === undefined && row.input?.file?.default !== DEFAULT_FILE;
+  const answer = await (acts && isInHome ? acts.recorded({ ...row, home, act }, context, run) : run());
   if (typeof answer !== 'object') return answer ?? EXIT_OK;
   printAnswer(context, options, answer);
   if (answer.problem !== undefined) throw answer.problem;

@@ -233,7 +233,13 @@ describe('backup restore', () => {
   it('gives a home without a store, which does not start and which a recovery takes', async () => {
     const lab = await plainLab();
     await lab.cluster.must('new', 'backup', 'restore', await lab.backUp(), ...lab.key);
-    expect((await readdir(lab.cluster.home('new'))).sort()).toEqual(['.gitignore', 'quorumsign.yaml', 'shares', 'tls']);
+    expect((await readdir(lab.cluster.home('new'))).sort()).toEqual([
+      '.gitignore',
+      'audit',
+      'quorumsign.yaml',
+      'shares',
+      'tls',
+    ]);
     expect((await lab.cluster.command('new', 'start')).code).toBe(3);
     const flags = ['--floor', '9', ...NO_OLD_DISKS];
     expect(await lab.cluster.recover(['new', 'beta'], ...flags)).toMatchObject({ code: 0 });

@@ -33,12 +33,10 @@ export function assertAsksForChannel({ environment }: CommandContext): void {
 }
 
 type Perform = (request: Request) => Promise<Reply>;
+type Guard = (request: Request, perform: Perform) => Promise<Reply>;
 
 /** @param name - as root has written it beside the key, so the caller cannot choose it. @returns the guard of one login */
-export function guardOnCall(
-  name: string,
-  context: CommandContext,
-): (request: Request, perform: Perform) => Promise<Reply> {
+export function guardOnCall(name: string, context: CommandContext): Guard {
   const no = { code: EXIT_SAFETY, text: '', refusal: refusalOf(onCallOnly()) };
   let messageMs = Number.NEGATIVE_INFINITY;
   return async (request, perform) => {

@@ -113,7 +113,7 @@ async function performOperation(
   const act = urgencyOf(row, operation) && (context.act ?? actOf(row, operation, context));
   const run = (given: Values) =>
     recorded(
-      { home: options.home, act, isUrgent: row.isUrgent },
+      { ...row, home: options.home, act },
       context,
       async () => (await handler?.(withDefaults(fields, given), options, context)) ?? EXIT_OK,
     );

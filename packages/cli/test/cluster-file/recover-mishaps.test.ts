@@ -153,7 +153,7 @@ describe('recover --file', () => {
       expect(isOwed()).toBe(false);
     }, PATIENCE);
     Object.assign(lab.file, { remove: undefined, chains: [...lab.file.chains, ...young] });
-    await lab.apply();
+    await lab.apply({ goBack: true });
     expect(await lab.forward('keys refresh')).toMatchObject([{ code: 0 }]);
     await day.expectWhole();
   });

@@ -250,7 +250,7 @@ async function expectRecoverable(next: string, after: string): Promise<void> {
   const operation = { do: 'recover', rehearse: true, olderShares: true } as const;
   let plan: unknown;
   const said = await runOperation(lab.context, {
-    ...{ operation, input: operation, file: lab.save(), only: [], output: 'json' },
+    ...{ operation, input: { ...operation, backupPassphrase: [] }, file: lab.save(), only: [], output: 'json' },
     approve: async () => {},
     show: ([answer]) => {
       plan = answer?.result;

@@ -11,11 +11,7 @@ import { NotifyWatch } from '../notify/notify-watch.js';
 const MESSAGE_MS_MAX = 2000;
 
 /** @returns what has failed, in words. The act goes on all the same, because it may be the repair */
-export async function recordStopped(
-  context: Pick<HomeContext, 'now'>,
-  home: string,
-  given: ActEvent,
-): Promise<string[]> {
+export async function recordStopped(context: HomeContext, home: string, given: ActEvent): Promise<string[]> {
   const problems: string[] = [];
   // The command itself says what is wrong with the settings.
   const config = (await loadUsableConfig(home).catch(() => undefined))?.config;

@@ -31,7 +31,9 @@ export async function appendAct(directory: string, act: ActEvent, now: Date): Pr
 }
 
 async function append(directory: string, act: ActEvent, now: Date): Promise<boolean> {
-  if (await hasAct(directory, act)) return false;
+  // An act has one entry for its beginning, and at most one for a failure.
+  const known = await recentActs(directory, act.id);
+  if (known.some(({ id, failure }) => id === act.id && !failure === !act.failure)) return false;
   const last = await findEnd(directory);
   const { next, after } = last ?? { next: 1, after: '' };
   const { path } = last !== undefined && last.bytes < FILE_BYTES ? last : segmentAt(directory, next);
@@ -39,11 +41,6 @@ async function append(directory: string, act: ActEvent, now: Date): Promise<bool
   await file.appendFile(`${lineOf({ n: next, at: now.toISOString(), after }, act)}\n`);
   await file.sync();
   return true;
-}
-
-/** An act has at most one entry for its beginning, and one for a failure. */
-async function hasAct(directory: string, { id, failure }: ActEvent): Promise<boolean> {
-  return (await recentActs(directory, id)).some((each) => each.id === id && !each.failure === !failure);
 }
 
 /** @returns those of the last few hundred acts that have this text somewhere, oldest first */

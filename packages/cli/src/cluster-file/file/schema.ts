@@ -163,7 +163,6 @@ export const clusterSchema = fields.superRefine((file, context) => {
 
 export type ClusterFile = z.input<typeof fields>;
 export type CosignerEntry = ClusterFile['cosigners'][number];
-export type RelayEntry = z.input<typeof relay>;
 export type { Settings };
 export type Endpoint = string | RpcConfig;
 

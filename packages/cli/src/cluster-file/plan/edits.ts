@@ -3,6 +3,7 @@
 import { type Revision, tokenDigest } from '@quorumsign/daemon/apply';
 import type { Draft, Edit, Seen } from './types.js';
 
+const IS_IT_OLD = 'Is the file old, or a secret beside it? Get the newest. To go back on purpose, add --go-back';
 /** It may have a token in its user, its path or its query. */
 const URL_WITH_MORE = /^(\w+:\/\/)(?:[^/]*@([^/?#]*).*|([^/?#]*)[/?#].+)$/s;
 
@@ -55,11 +56,7 @@ export function refuseGoingBack({ seen, steps, options, refusals }: Draft): void
       return `${text} would undo what ${JSON.stringify(last.by)} did at ${last.at}`;
     }),
   );
-  if (undone.length > 0)
-    refusals.push(
-      ...undone,
-      'Is the file old, or a secret beside it? Get the newest. To go back on purpose, add --go-back',
-    );
+  if (undone.length > 0) refusals.push(...undone, IS_IT_OLD);
 }
 
 /** In words; undefined if no machine knows. */

@@ -71,7 +71,7 @@ export function standbyProblems({ chains }: Wanted, seen: readonly Seen[]): stri
     const listed = members.flatMap(({ settings }) => settings?.chains.find((each) => each.chainId === chainId) ?? []);
     // An entry with keyOf gets its share only at the next start or reload.
     if (listed.every((each) => keyOf !== undefined && each.keyOf === keyOf)) return [];
-    return `The cluster lists ${chainId} without a key, so it would not begin in standby. Remove the chain first, and then add it`;
+    return `The cluster lists ${chainId} without a key, so it would not begin in standby. Remove the chain first, and then add it with --go-back`;
   });
 }
 

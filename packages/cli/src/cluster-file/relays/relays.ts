@@ -10,7 +10,7 @@ import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { readArchive, UPLOAD_MS_MAX } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
-import { type RelayEntry, releaseOf } from '../file/schema.js';
+import { releaseOf } from '../file/schema.js';
 import { failureOf } from '../machines/failure.js';
 import { Host } from '../machines/host.js';
 import type { RunOptions } from '../machines/machine.js';
@@ -19,6 +19,7 @@ import { probeSchema } from '../observe.js';
 import type { RelayStep } from '../plan/types.js';
 import { portsOf } from './plan/entry.js';
 import type { ObservedRelays, SeenRelay } from './plan/types.js';
+import type { WrittenRelay } from './schema.js';
 import { RELAY_SCRIPTS } from './scripts.js';
 
 const id = z.string().regex(/^[0-9a-f]{40}$/);
@@ -35,11 +36,11 @@ const answerSchema = z.object({
 });
 
 interface RelayMachine {
-  readonly entry: RelayEntry;
+  readonly entry: WrittenRelay;
   readonly host: Host;
   /** The texts of the steps that it has taken. */
   readonly taken: Set<string>;
-  seen?: SeenRelay<RelayEntry> | undefined;
+  seen?: SeenRelay<WrittenRelay> | undefined;
   failure?: ObservedRelays['failed'][number];
 }
 
@@ -62,7 +63,7 @@ export class Relays {
       });
   }
 
-  get observed(): ObservedRelays<RelayEntry> {
+  get observed(): ObservedRelays<WrittenRelay> {
     return {
       seen: this.#machines.flatMap(({ seen }) => seen ?? []),
       failed: this.#machines.flatMap(({ failure }) => failure ?? []),
