@@ -309,6 +309,46 @@ const STOPS = [
   ],
 ];
 
+const TEAM = [
+  [
+    'cli/src/channel/on-call',
+    'team',
+    ['an on-call key cannot resume', 'if (!row.isForOnCall) return no;', ''],
+    [
+      'an on-call key takes no step of apply',
+      'await shortReport(perform) : no',
+      'await shortReport(perform) : perform(request)',
+    ],
+  ],
+  [
+    'cli/src/cluster-file/plan/edits',
+    'plan-team',
+    ['an old file is refused', 'if (options.goBack) return;', 'return;'],
+  ],
+  [
+    'cli/src/cluster-file/file/schema',
+    'plan-team',
+    ['a state file is of one chain', 'state && seen.has(state)', 'false'],
+  ],
+  [
+    'cli/src/cluster-file/operations/old-signer',
+    'from-horcrux',
+    ['no state counts while Horcrux runs', 'if (running.length > 0) return { runs };', ''],
+    ['the state of Horcrux needs enough machines', 'knowing < needed', 'false'],
+    ['no state counts while it changes', 'files[at]?.text !== first.files[at]?.text', 'false'],
+  ],
+  [
+    'cli/src/cluster-file/plan/replacement',
+    'replace-secrets',
+    ['the old CA is dropped', '(machine) => !isOnlyCa(machine.ca, ca)', '() => false'],
+  ],
+  [
+    'cli/src/cluster-file/recover/plan/machines',
+    'recover-pods',
+    ['no pod may start during a recovery', 'runs || !isPaused', 'runs'],
+  ],
+];
+
 function mutantsOf(groups, title, tests) {
   return groups.flatMap(([file, test, ...rules]) =>
     rules.map(([rule, from, to]) => ({
@@ -323,6 +363,7 @@ function mutantsOf(groups, title, tests) {
 
 export const CLUSTER_FILE_MUTANTS = [
   ...mutantsOf(CLUSTER_FILE, 'cluster file:', 'cli/test/cluster-file'),
+  ...mutantsOf(TEAM, 'team:', 'cli/test/cluster-file'),
   ...mutantsOf(NEW_HOMES, 'a first store', 'home/test'),
   ...mutantsOf(STOPS, 'a stand-in', 'cli/test/cluster-file'),
   ...mutantsOf(BACKUPS, 'a backup counts only if', 'daemon/test'),

@@ -79,6 +79,7 @@ export const KEYS_ROWS = [
       identity: text('file', 'private key of a backup key, if the old passphrase is lost'),
     },
     handler: async () => (await import('../commands/keys/home-key.js')).keysRotatePassphrase,
+    leftToApply: { first: 'For a stolen one, use cluster replace-secrets. For a lost one, bring its backup key' },
     act: 'message',
   }),
   command({

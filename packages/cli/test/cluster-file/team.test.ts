@@ -181,6 +181,11 @@ describe('an on-call key', () => {
     expect(existsSync(join(lab.cluster.home('beta'), 'apply.lock'))).toBe(false);
   });
 
+  it('cannot resume', async () => {
+    const operation = { do: 'resume', chainId: 'main-1', neverSigned: true };
+    expect(await ask({ operation, output: 'json' })).toMatchObject({ code: 3, refusal: { code: 'ON_CALL' } });
+  });
+
   it('cannot pause under another name, or without an entry, and gives one message for many chains', async () => {
     const act = { ...(await actsOn('beta')).at(-1), what: 'pause --all', urgency: 'silent' };
     for (const _chain of [1, 2]) await ask({ operation: { do: 'pause', chainId: 'main-1' }, output: 'json', act });

@@ -14,9 +14,7 @@ export function planOnCall({ wanted: { onCall }, steps, notes, refusals }: Draft
       notes.push(`${name} gets no keys of onCall, because it is no service that apply reaches by ssh`);
     return;
   }
-  const present = Buffer.from(probe?.logins ?? '', 'base64')
-    .toString()
-    .split('\n');
+  const present = String(Buffer.from(probe?.logins ?? '', 'base64')).split('\n');
   const ours = present.filter((line) => OURS.test(line));
   if (onCall === undefined && ours.length > 0)
     refusals.push(
