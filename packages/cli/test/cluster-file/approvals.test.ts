@@ -67,6 +67,7 @@ it('nothing changes after a no', async () => {
   await expect(apply(no)).rejects.toThrow('says no');
   lab.approve = no;
   await expect(lab.forward('resume', '--floor=5', 'main-1')).rejects.toThrow('says no');
+  await expect(lab.forward('keys refresh')).rejects.toThrow('says no');
   expect(lab.calls.filter(changes)).toEqual([]);
 });
 
