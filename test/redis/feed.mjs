@@ -16,7 +16,9 @@ const LOAD_MS = 5;
 
 /** @param {string} directory - of a history */
 export function linesOf(directory) {
-  const files = readdirSync(directory).sort();
+  const files = readdirSync(directory)
+    .filter((name) => name.endsWith('.jsonl'))
+    .sort();
   return files.flatMap((file) => readFileSync(join(directory, file), 'utf8').split('\n').slice(0, -1));
 }
 

@@ -22,7 +22,7 @@ const loseStore = async (name: string) => {
 const storesOf = async (name: string) => (await readdir(cluster.home(name))).filter((each) => each.startsWith('store'));
 
 /** Runs the command at a terminal. Each answer must meet its question, in this order. */
-function atTerminal(name: string, dialogue: [RegExp, string][]) {
+function atTerminal(name: string, dialogue: [RegExp, string | Promise<string>][]) {
   const prompt = async (question: string) => {
     const [expected, answer] = dialogue.shift() ?? expect.fail(`${name} asks: ${question}`);
     expect(question).toMatch(expected);
@@ -67,10 +67,14 @@ describe('recover', () => {
 
   it('changes nothing if one machine does not approve, and warns of an absurd height', async () => {
     await cluster.stop();
+    const follower = atTerminal('beta', [[/Type beta/, 'beta']]);
+    // A machine that has not seen the plan by its end waits on for the next one.
+    const isApproved = () => expect(follower.context.err).toContain('the approval of the others');
+    const no = vi.waitFor(isApproved, PATIENCE).then(() => 'no');
     const [alpha, beta, gamma] = await Promise.all([
       scripted('alpha', '--floor', 'main-1=10', '--floor', 'side-1=50000000'),
-      scripted('beta'),
-      atTerminal('gamma', [[/Type gamma/, 'no']]).ended,
+      follower.ended,
+      atTerminal('gamma', [[/Type gamma/, no]]).ended,
     ]);
     expect([alpha.code, beta.code, gamma.code]).toEqual([1, 1, 2]);
     expect(gamma.err).toContain('50000000 IS PROBABLY A TYPING MISTAKE');
