@@ -1,7 +1,7 @@
 // Ordinary days of a real chain, on which the height limit must cost no vote: the nodes catch up
 // after an outage of the signer, and an upgrade makes blocks faster. Nobody runs a command.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SENTRIES } from '../support/chain/net.mjs';
 import { faultsOf, judge } from '../support/chain/outcome.mjs';
@@ -78,7 +78,9 @@ async function heights(net, count) {
 function signedBetween(cluster, from, to) {
   const texts = cluster.names.flatMap((name) => {
     const history = join(cluster.home(name), 'audit');
-    return readdirSync(history).map((file) => readFileSync(join(history, file), 'utf8'));
+    return globSync('*.jsonl', { cwd: history })
+      .sort()
+      .map((file) => readFileSync(join(history, file), 'utf8'));
   });
   // The last line may be half written.
   const events = texts.flatMap((text) => text.split('\n').slice(0, -1)).map((line) => JSON.parse(line));
