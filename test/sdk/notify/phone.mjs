@@ -63,10 +63,11 @@ export class Phone {
     });
   }
 
-  /** Each chat has one message of this command. */
-  hadAct(command) {
+  /** Each chat has one message of this command since then. */
+  hadAct(command, sinceMs) {
     for (const service of SERVICES.filter((each) => each !== 'pagerduty')) {
-      const { length } = this.got[service].filter(({ text }) => ACT.test(text) && text.includes(command));
+      const later = this.got[service].filter(({ atMs }) => atMs > sinceMs);
+      const { length } = later.filter(({ text }) => ACT.test(text) && text.includes(command));
       this.operator.expect(length === 1, `${service} has ${length} messages of ${command}`);
     }
   }

@@ -85,11 +85,12 @@ async function deadNode({ net, phone }) {
 }
 
 async function pause({ cluster, phone }) {
+  const sinceMs = performance.now();
   await cluster.must('alpha', 'pause', CHAIN_ID, '--yes');
   await phone.hears('firing', 'held');
   await cluster.must('alpha', 'resume', CHAIN_ID, '--yes');
   await phone.hadIncident({ code: 'held', cause: /PAUSED.*no other signer/, wakes: true });
-  for (const command of ['pause', 'resume']) phone.hadAct(`${command} ${CHAIN_ID}`);
+  for (const command of ['pause', 'resume']) phone.hadAct(`${command} ${CHAIN_ID}`, sinceMs);
 }
 
 async function chainUpgrade({ net, phone }) {
