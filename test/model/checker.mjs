@@ -57,8 +57,10 @@ export function prepareChecker() {
  *
  * Use one worker if a counterexample is expected. Only then is it certainly the shortest one, and
  * the same in every run.
+ *
+ * A `small` model is done before Java's optimizing compiler pays off, so it runs without it.
  */
-export function check({ name, module, configuration, workers }) {
+export function check({ name, module, configuration, workers, small = false }) {
   const directory = join(cache, name.replaceAll(/\W+/g, '-'));
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
@@ -66,7 +68,8 @@ export function check({ name, module, configuration, workers }) {
   writeFileSync(join(directory, `${module}.cfg`), configuration);
   const startedMs = Date.now();
   const flags = ['-workers', String(workers), '-difftrace', '-nowarning', '-metadir', 'states'];
-  const run = spawnSync('java', ['-XX:+UseParallelGC', HEAP, '-cp', jar, 'tlc2.TLC', ...flags, module], {
+  const java = ['-XX:+UseParallelGC', HEAP, ...(small ? ['-XX:TieredStopAtLevel=1'] : [])];
+  const run = spawnSync('java', [...java, '-cp', jar, 'tlc2.TLC', ...flags, module], {
     cwd: directory,
     encoding: 'utf8',
     timeout: RUN_MS_MAX,

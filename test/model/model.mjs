@@ -7,11 +7,12 @@ import { availableParallelism } from 'node:os';
 import { check, skipAllIf, suite, test } from '../support/suite.mjs';
 import { check as explore, prepareChecker } from './checker.mjs';
 import { EPOCHS } from './epochs.mjs';
+import { FAILOVER } from './failover.mjs';
 import { PERMISSION } from './permission.mjs';
 import { SIGNING } from './signing.mjs';
 
 const WORKERS_MAX = 2;
-const VARIANTS = [...SIGNING, ...EPOCHS, ...PERMISSION];
+const VARIANTS = [...SIGNING, ...EPOCHS, ...PERMISSION, ...FAILOVER];
 
 const { flags, chosen } = suite({ parts: VARIANTS.map(({ name }) => name), flags: { trace: false } });
 await skipAllIf('model', prepareChecker());
@@ -19,9 +20,9 @@ for (const variant of VARIANTS.filter(({ name }) => chosen.includes(name)))
   await test(variant.name, () => judge(variant));
 
 function judge(variant) {
-  const { name, module, configuration, mustHold, invariants, temporal } = variant;
+  const { name, module, configuration, mustHold, invariants, temporal, small } = variant;
   const workers = mustHold || temporal !== undefined ? Math.min(WORKERS_MAX, availableParallelism()) : 1;
-  const result = explore({ name, module, configuration, workers });
+  const result = explore({ name, module, configuration, workers, small });
   const violated = result.violated ?? temporal;
   const passed = mustHold
     ? result.verdict === 'holds'
