@@ -11,10 +11,15 @@ export interface RaftOptions {
   /** All members, including this one: 1 to 15 names. They are the same on every member, and never change. */
   readonly members: readonly string[];
   /**
-   * Ticks without a message of a leader before this member campaigns. At least 3 ×
-   * `heartbeatTicks`. With n ticks here, `random` draws each actual timeout from [n, 2n).
+   * Ticks before a member without a leader campaigns. With n ticks here, `random` draws each actual
+   * timeout from [n, 2n).
    */
   readonly electionTicks: number;
+  /**
+   * Ticks for which a follower keeps a silent leader, and a leader a silent quorum. At least 3 ×
+   * `heartbeatTicks`; default `electionTicks`. A caller that finds a dead leader by itself can make both long.
+   */
+  readonly leaseTicks?: number;
   /** Ticks between heartbeats, at least 1. */
   readonly heartbeatTicks: number;
   /** Returns a uniform integer in [0, bound). This is the only source of randomness. */
@@ -58,15 +63,16 @@ const DEFAULTS = {
 
 /** @throws RaftError `OPTIONS_INVALID` names the option */
 export function checkOptions(options: RaftOptions): CheckedOptions {
-  const { name, members, heartbeatTicks, electionTicks } = options;
+  const { name, members, heartbeatTicks, electionTicks, leaseTicks = electionTicks } = options;
   if (members.length > MEMBERS_MAX) refuse('members', `1 to ${MEMBERS_MAX} names`, `${members.length}`);
   if (members.includes('')) refuse('members', 'names that are not empty', 'an empty name');
   if (new Set(members).size !== members.length) refuse('members', 'each name once', members.join(', '));
   if (!members.includes(name)) refuse('name', `one of the members ${members.join(', ')}`, JSON.stringify(name));
   checkTicks('heartbeatTicks', heartbeatTicks, 1);
   // A follower must be able to miss two heartbeats in a row before it suspects the leader.
-  checkTicks('electionTicks', electionTicks, 3 * heartbeatTicks);
-  return { ...DEFAULTS, ...options, peers: members.filter((member) => member !== name) };
+  checkTicks(options.leaseTicks === undefined ? 'electionTicks' : 'leaseTicks', leaseTicks, 3 * heartbeatTicks);
+  checkTicks('electionTicks', electionTicks, 1);
+  return { ...DEFAULTS, ...options, leaseTicks, peers: members.filter((member) => member !== name) };
 }
 
 function checkTicks(option: string, ticks: number, min: number): void {

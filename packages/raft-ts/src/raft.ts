@@ -7,7 +7,14 @@ import type { Entry, Snapshot } from './log.js';
 import type { Message } from './message.js';
 import type { RaftOptions } from './options.js';
 import { ReadyBuilder } from './ready-builder.js';
-import { propose, takeQuorumActive, tickLeader, transferLeadership, updateCommit } from './replication.js';
+import {
+  propose,
+  sendHeartbeat,
+  takeQuorumActive,
+  tickLeader,
+  transferLeadership,
+  updateCommit,
+} from './replication.js';
 import { restoreState } from './restored.js';
 import { becomeFollower, quietTicks } from './roles.js';
 import type { RaftState } from './state.js';
@@ -41,18 +48,17 @@ class RaftMember implements Raft {
     this.#sends = state.trace === undefined ? undefined : new SendTracer(state.trace);
   }
 
-  tick(campaigns = true, graceTicks = 0): void {
+  tick(campaigns = true): void {
     const state = this.#state;
     state.acceptanceWindow.tick(state.term, state.journal.log.lastIndex);
     state.electionElapsed += 1;
-    const elapsed = state.electionElapsed - (state.leader === undefined ? 0 : graceTicks);
     if (state.leading === undefined) {
       if (!campaigns) return;
-      if (elapsed >= state.electionTimeout) startCampaign(state);
+      if (state.electionElapsed >= state.electionTimeout) startCampaign(state);
       else answerDeferred(state);
       return;
     }
-    if (elapsed >= state.options.electionTicks) {
+    if (state.electionElapsed >= state.options.leaseTicks) {
       state.electionElapsed = 0;
       if (!takeQuorumActive(state, state.leading)) {
         becomeFollower(state, state.term, undefined);
@@ -86,6 +92,11 @@ class RaftMember implements Raft {
     } else if (state.role === 'pre-candidate') {
       for (const peer of state.options.peers) askAgain(state, peer);
     }
+  }
+
+  heartbeat(to: string): void {
+    const progress = this.#state.leading?.progress.get(to);
+    if (progress !== undefined) sendHeartbeat(this.#state, progress);
   }
 
   leaderLost(name: string): void {

@@ -91,7 +91,13 @@ export function tickLeader(state: RaftState, leading: Leadership): void {
   leading.heartbeatElapsed += 1;
   if (leading.heartbeatElapsed < heartbeatTicks) return;
   leading.heartbeatElapsed = 0;
-  sendHeartbeats(state, leading);
+  for (const progress of leading.progress.values()) sendHeartbeat(state, progress);
+}
+
+export function sendHeartbeat(state: RaftState, progress: Progress): void {
+  // Never name a commit index beyond the last matching entry. After it, the follower's log may differ.
+  const commit = lesser(progress.match, state.commit);
+  send(state, { type: 'heartbeat', ...head(state, progress.name), commit }, 'term-durable');
 }
 
 /** Whether a quorum has replied since the last call (§6.2). */
@@ -170,15 +176,6 @@ function appendOwn(state: RaftState, data: Uint8Array): Entry {
   state.journal.append([entry]);
   state.trace?.({ type: 'append', entries: traceEntries([entry]) });
   return entry;
-}
-
-function sendHeartbeats(state: RaftState, leading: Leadership): void {
-  for (const progress of leading.progress.values()) {
-    // Never name a commit index beyond the last matching entry. After it, the follower's log may
-    // differ.
-    const commit = lesser(progress.match, state.commit);
-    send(state, { type: 'heartbeat', ...head(state, progress.name), commit }, 'term-durable');
-  }
 }
 
 function handOverIfReady(state: RaftState, leading: Leadership, progress: Progress): void {

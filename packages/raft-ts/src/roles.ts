@@ -38,11 +38,11 @@ export function enterTerm(state: RaftState, term: bigint, vote: string | undefin
 }
 
 /**
- * Whether this member refuses votes because it heard from a leader within an election timeout
+ * Whether this member refuses votes because it heard from a leader within its lease
  * (§6.2). A leader always hears itself.
  */
 export function isLeaderFresh(state: RaftState): boolean {
-  return state.leader !== undefined && state.electionElapsed < state.options.electionTicks;
+  return state.leader !== undefined && state.electionElapsed < state.options.leaseTicks;
 }
 
 /**
@@ -62,9 +62,9 @@ export function requestVote(state: RaftState, to: string, force = false): void {
 
 /** Starts a new election timeout. It is random, so that members do not campaign together (§3.4). */
 export function restartElectionTimer(state: RaftState): void {
-  const { electionTicks, random } = state.options;
+  const { electionTicks, leaseTicks, random } = state.options;
   state.electionElapsed = 0;
-  state.electionTimeout = electionTicks + random(electionTicks);
+  state.electionTimeout = (state.leader === undefined ? electionTicks : leaseTicks) + random(electionTicks);
 }
 
 /** A campaign met a rival. The next one follows after a few ticks, not after a whole timeout. */
@@ -76,11 +76,11 @@ export function retrySoon(state: RaftState): void {
 
 /** Ticks until one does more than count; see {@link Raft.quietTicks}. */
 export function quietTicks({ options, leading, deferred, electionElapsed, electionTimeout }: RaftState): number {
-  const due = deferred.size === 0 ? electionTimeout : Math.min(electionTimeout, options.electionTicks);
+  const due = deferred.size === 0 ? electionTimeout : Math.min(electionTimeout, options.leaseTicks);
   const left =
     leading === undefined
       ? due - electionElapsed
-      : Math.min(options.heartbeatTicks - leading.heartbeatElapsed, options.electionTicks - electionElapsed);
+      : Math.min(options.heartbeatTicks - leading.heartbeatElapsed, options.leaseTicks - electionElapsed);
   return Math.max(1, left);
 }
 

@@ -134,10 +134,8 @@ export interface Raft {
    *
    * @param campaigns - false if this member must only follow for now, and not campaign; default
    *   true
-   * @param graceTicks - so much longer a follower waits for its leader, and a leader for its quorum;
-   *   for a caller that is overloaded. Default 0
    */
-  tick(campaigns?: boolean, graceTicks?: number): void;
+  tick(campaigns?: boolean): void;
   /**
    * Number of ticks until one of them sends something or campaigns, at least 1. It holds until the
    * next call of another method. A caller can sleep meanwhile, and then pass all these ticks at
@@ -168,6 +166,8 @@ export interface Raft {
    *   handed over (§3.10). Use it rarely, because it always costs an election
    */
   campaign(force?: boolean): void;
+  /** Sends one member a heartbeat now, if this member leads. */
+  heartbeat(to: string): void;
   /**
    * The caller reports that `name` is gone, for example after a connection reset. If `name` is the
    * leader, this member forgets it. Then this member no longer refuses votes because of that

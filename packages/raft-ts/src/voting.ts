@@ -17,6 +17,8 @@ import { head, type RaftState, send } from './state.js';
  */
 export function forgetLeader(state: RaftState): void {
   state.leader = undefined;
+  // The rest of the lease is void, so only the random part and one election timeout are left.
+  state.electionTimeout -= state.options.leaseTicks - state.options.electionTicks;
   traceRole(state);
   answerDeferred(state);
 }
@@ -26,6 +28,8 @@ export function forgetLeader(state: RaftState): void {
  * own rival campaign.
  */
 export function handlePreVote(state: RaftState, message: VoteRequest): void {
+  // A leader that campaigns has given up its lease.
+  if (message.from === state.leader && message.term > state.term) forgetLeader(state);
   if (isLeaderFresh(state) && !message.force) {
     // Do not refuse, but wait: this member may also lose the leader in the next moment, and then
     // grant the pre-vote.

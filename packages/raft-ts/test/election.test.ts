@@ -192,9 +192,9 @@ describe('a pre-vote that comes just before the leader has been silent for an el
     return solo;
   }
 
-  it.each([0, 50])('is granted then, as one that comes just after, with a grace of %i ticks', (grace) => {
+  it('is granted then, as one that comes just after', () => {
     const solo = asked();
-    solo.raft.tick(true, grace);
+    solo.tick();
     expect(solo.settle()).toMatchObject([{ type: 'pre-vote-reply', to: 'c', term: 2n, granted: true }]);
   });
 
@@ -216,5 +216,56 @@ describe('a pre-vote that comes just before the leader has been silent for an el
     const solo = asked();
     solo.raft.tick(false);
     expect(solo.settle()).toEqual([]);
+  });
+});
+
+describe('a lease that is longer than the election timeout', () => {
+  const options = { leaseTicks: 50, heartbeatTicks: 15 };
+  function following() {
+    const solo = new Solo({ options });
+    solo.receive('heartbeat', 'b', 1n);
+    solo.settle();
+    return solo;
+  }
+
+  it('keeps a follower from campaigns and pre-votes until it ends', () => {
+    const solo = following();
+    solo.tick(48);
+    solo.receive('pre-vote', 'c', 2n);
+    solo.tick();
+    expect([role(solo), solo.settle()]).toEqual(['follower', []]);
+    solo.tick();
+    expect(solo.settle().map(({ type }) => type)).toEqual(['pre-vote', 'pre-vote', 'pre-vote-reply']);
+  });
+
+  it('is void when the leader is lost', () => {
+    const solo = following();
+    solo.raft.leaderLost('b');
+    solo.tick(ELECTION_TICKS);
+    expect(role(solo)).toBe('pre-candidate');
+  });
+
+  it('is void when the leader itself campaigns, but not for a late request of its last campaign', () => {
+    const solo = following();
+    solo.receive('pre-vote', 'b', 1n);
+    expect(solo.raft.leader).toBe('b');
+    solo.receive('pre-vote', 'b', 2n);
+    expect(solo.settle()).toContainEqual(expect.objectContaining({ type: 'pre-vote-reply', term: 2n, granted: true }));
+  });
+
+  it('lets a leader wait that long for its quorum, and send a heartbeat when the caller wants one', () => {
+    const solo = new Solo({ options });
+    solo.raft.heartbeat('b');
+    expect(solo.settle()).toEqual([]);
+    solo.raft.campaign(true);
+    solo.settle();
+    solo.receive('vote-reply', 'b', 1n, { granted: true });
+    solo.settle();
+    solo.raft.heartbeat('c');
+    expect(solo.settle()).toMatchObject([{ type: 'heartbeat', to: 'c' }]);
+    solo.tick(49);
+    expect(role(solo)).toBe('leader');
+    solo.tick();
+    expect(role(solo)).toBe('follower');
   });
 });

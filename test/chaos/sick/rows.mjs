@@ -32,7 +32,7 @@ function strikeRows(strikes, hasRelay, blockMs) {
         strikes: part,
         forMs: part * STRIKE_MS_MAX,
         isLeadApart: false,
-        mayMiss: 'mayMiss' in each || !hasRelay || blockMs < 1000,
+        mayMiss: !hasRelay || blockMs < (each.blockMsMin ?? Number.POSITIVE_INFINITY),
       })),
     );
 }

@@ -10,15 +10,16 @@ const DARK_MS = 8000;
 /** With more of the control's votes missing, the machine was too busy to show anything. */
 const CONTROL_MISSES_MAX = 0.05;
 
+/** From `blockMsMin` on, a strike behind a relay must cost no block. */
 export const STRIKES = {
-  'power-cut': { event: 'the cosigner that leads and serves the node loses its power', strike: cutPower },
-  'relay-upgraded': { event: 'the relay is stopped and started', strike: signal('SIGTERM') },
-  'relay-killed': { event: 'the relay is killed and started', strike: signal('SIGKILL'), mayMiss: true },
-  'relay-frozen': {
-    event: 'the relay is frozen until its watchdog kills it',
-    strike: signal('SIGSTOP'),
-    mayMiss: true,
+  'power-cut': {
+    event: 'the cosigner that leads and serves the node loses its power',
+    strike: cutPower,
+    blockMsMin: 400,
   },
+  'relay-upgraded': { event: 'the relay is stopped and started', strike: signal('SIGTERM'), blockMsMin: 1000 },
+  'relay-killed': { event: 'the relay is killed and started', strike: signal('SIGKILL') },
+  'relay-frozen': { event: 'the relay is frozen until its watchdog kills it', strike: signal('SIGSTOP') },
 };
 
 /** @param {object[]} blocks - gets each block as soon as it is known, so that an error loses none */

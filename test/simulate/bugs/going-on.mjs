@@ -21,7 +21,15 @@ const REFUSALS_ARE_FINAL = [
 
 const LYING_LEADER = { size: [4, 3], lies: ['forged-leadership'], faults: [] };
 
+const DOUBT = 'packages/core/src/signing/replication/doubt.ts';
+
 export const GOING_ON_BUGS = [
+  bug('a waiting vote sends no probe', [{ file: DOUBT, from: '&& isWaiting()) this', to: '&& !isWaiting) this' }], {
+    sick: 1,
+  }),
+  bug('a probe gets no patience', [{ file: DOUBT, from: '>= this.#patienceMs(leader, silence)', to: '>= 0' }], {
+    sick: 1,
+  }),
   bug(
     'what a lying leader had committed is never given up',
     [

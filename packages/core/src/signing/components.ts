@@ -18,6 +18,7 @@ import { Holds } from './holds/holds.js';
 import { IdleWork } from './idle-work.js';
 import { keysOf } from './keys/chain-keys.js';
 import { ParsedMessages } from './parsed-messages.js';
+import { Doubt } from './replication/doubt.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 import { ReplicatedState } from './replication/replicated-state.js';
 import type { SignStateReplicator } from './replication/sign-state-replicator.js';
@@ -60,6 +61,7 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly holds: Holds;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
+  readonly doubt: Doubt;
   readonly coordinator: Coordinator;
 }
 
@@ -157,7 +159,7 @@ export function createComponents(
     restored,
   );
   const announcements: Announcements = new Announcements({ chains, connections, outbox, notes: holds.notes }, nowMs());
-  const log = new ReplicatedLog(
+  const log: ReplicatedLog = new ReplicatedLog(
     {
       options,
       deps,
@@ -167,11 +169,22 @@ export function createComponents(
       mayVote: () => !ownStore.isJoining,
       writingMs: () => vitals.writingMs,
       delayMs: () => view.delayMs(self.name) ?? 0,
+      hasOlderPeer: () => doubt.hasOlderPeer,
       post,
       changed,
     },
     restored.raft,
   );
+  const doubt: Doubt = new Doubt({
+    options,
+    outbox,
+    nowMs,
+    peers: () => connections.keys(),
+    leader: () => (log.isLeader ? undefined : log.leader),
+    roundTripMs: (peer) => vitals.roundTripMs(peer),
+    isWaiting: () => requests.requests.hasForwarded,
+    giveUp: (leader) => log.leaderLost(leader),
+  });
   const coordinator: Coordinator = new Coordinator({
     signer,
     log,
@@ -201,6 +214,7 @@ export function createComponents(
     holds,
     state,
     log,
+    doubt,
     policy,
     ownStore,
     connections,
@@ -238,6 +252,7 @@ export function createComponents(
     holds,
     state,
     log,
+    doubt,
     ownStore,
     fence,
     coordinator,

@@ -21,7 +21,6 @@ import { PeerFrames } from './peer-frames.js';
 import type { LiveReadings } from './readings/height-readings.js';
 import { encodeEnd } from './replication/entry-data.js';
 import type { VerifiedResult } from './replication/replicated-state.js';
-import { Strain } from './replication/strain.js';
 import { readRequest } from './requests/read-request.js';
 import type { CoreStatus } from './status-types.js';
 import { Step } from './step.js';
@@ -49,7 +48,6 @@ export class CosignerCore {
   readonly #components: Components;
   readonly #frames: PeerFrames;
   readonly #step: Step;
-  readonly #strain: Strain;
   readonly #housekeeping: Housekeeping;
   /**
    * When the last tick was. A pause counts from there, so that no input can put off the next one.
@@ -92,7 +90,6 @@ export class CosignerCore {
     });
     this.#step = new Step(this.#components, this.#frames, deps);
     this.#tickedMs = deps.monotonicMs();
-    this.#strain = new Strain(this.#tickedMs);
     this.#housekeeping = new Housekeeping({
       options,
       deps,
@@ -263,10 +260,10 @@ export class CosignerCore {
     const { signer, log, requests, coordinator, leaderless } = this.#components;
     const now = this.#deps.monotonicMs();
     const lateMs = Math.max(unreadMs, now - Math.max(this.#tickedMs + this.#options.tickMs, this.#heardMs));
-    const dueMs = this.#requestsDueMs ?? now + this.#options.tickMs;
     this.#tickedMs = now;
     this.#components.vitals.behind(unreadMs);
-    log.tick(now, this.#strain.tick(now, now - dueMs));
+    this.#components.doubt.tick(unreadMs > 0);
+    log.tick(now);
     signer.answers.retryEarly();
     requests.expire(now, ({ arrivedMs }) => leaderless.givesUpRequest(arrivedMs, now));
     coordinator.raw.expire(now);
@@ -283,13 +280,14 @@ export class CosignerCore {
 
   /** Time until `tick` must be called if there is no other input before, ms. */
   get quietMs(): number {
-    const { coordinator, signer, log, state, holds, policy } = this.#components;
+    const { coordinator, signer, log, state, holds, policy, doubt } = this.#components;
     const now = this.#deps.monotonicMs();
     if (
       coordinator.raw.isBusy ||
       signer.answers.hasEarly ||
       state.hasEnd ||
       policy.isUrgent ||
+      doubt.isOpen ||
       holds.commands.isAwaited
     )
       return this.#tickedMs + this.#options.tickMs - now;
@@ -329,6 +327,7 @@ export class CosignerCore {
     signer.connectionLost(peer);
     requests.removeOrigin(peer);
     this.#components.policy.disconnected(peer);
+    this.#components.doubt.disconnected(peer);
     log.peerLost(peer);
     const member = this.#options.members.find(({ name }) => name === peer);
     if (member !== undefined) coordinator.sessions.peerLost(member);

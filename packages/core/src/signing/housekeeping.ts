@@ -1,6 +1,6 @@
 /**
- * Does the work that no signature waits for. A leader does it with its heartbeats, because their
- * frames leave anyway. So it costs no process a frame of its own.
+ * Does the work that no signature waits for. It is done when frames leave anyway, or after a
+ * short pause.
  */
 
 import { Admission } from '../gen/cosigner/cosigner.js';
@@ -85,7 +85,7 @@ export class Housekeeping {
 
   /** A frame leaves now, with all that waited for it. So the next pause begins, unless another peer's waits. */
   join(nowMs: number): void {
-    // Heartbeats put off the ticks of an idle follower for seconds.
+    // So a follower's pulse leaves with its answer to a heartbeat.
     this.#lookAtCluster(nowMs);
     this.#deps.components.fence.tick([...this.#deps.connections.keys()], false);
     if (!this.#deps.components.outbox.hasWaiting) this.#all.restart(nowMs);

@@ -15,6 +15,7 @@ import { bytesToHex, hexToBytes } from './bytes.js';
 import type { Components } from './components.js';
 import { badInput, droppedFor } from './errors.js';
 import type { Connection, CoreDeps, CoreMember, CoreOptions } from './types.js';
+import { PROBES } from './wire/features.js';
 import { decodeRaftMessage, encodeRaftMessage } from './wire/frame-codec.js';
 import { decodeFrame } from './wire/peer-decoding.js';
 
@@ -46,6 +47,7 @@ export interface PeerFramesDeps {
     | 'view'
     | 'vitals'
     | 'checkup'
+    | 'doubt'
   >;
   isConnected(peer: string): boolean;
   isConnection(connection: Connection): boolean;
@@ -89,6 +91,7 @@ export class PeerFrames {
       view.heard(member.name, frame);
       if (!fence.take(connection, frame)) return;
       if (frame.pulse !== undefined) components.vitals.heard(member.name, frame.pulse);
+      components.doubt.heard(member.name, ((frame.features ?? 0) & PROBES) !== 0);
       const answersBefore = requests.answered;
       for (const reply of frame.shareReplies) coordinator.sessions.shareReplied(member, reply);
       for (const copy of frame.shareCopies?.copies ?? []) copies.received(member, copy);
@@ -125,11 +128,15 @@ export class PeerFrames {
     const { options, components } = this.#deps;
     const { log, coordinator, signer, requests, forwarding } = components;
     const { peer } = connection;
+    let missesLeader = frame.probe === true;
     for (const wire of frame.raft) {
       const message = decodeRaftMessage(wire, peer, options.name);
       if (message !== undefined) log.step(message);
+      missesLeader ||= message?.type === 'pre-vote';
     }
+    if (missesLeader) log.heartbeat(peer);
     log.drain();
+    if (missesLeader) components.doubt.share();
     const { marks } = frame;
     if (marks !== undefined && coordinator.reports.merge(peer, marks))
       this.#deps.marksReported(marks.complete ? undefined : marks.marks.map(({ chainId }) => chainId));

@@ -43,8 +43,8 @@ export class Peers {
         peers: this.#all(),
         listen: config.peerListen,
         tls: config.tls,
-        // This finds dead connections. Raft's own timeout finds a leader that hangs.
-        silenceMs: Math.min(SILENCE_MS_MAX, Math.max(1000, config.electionMs * 3)),
+        // This finds dead connections. Votes find a leader that hangs.
+        silenceMs: Math.min(SILENCE_MS_MAX, Math.max(1500, config.electionMs * 5)),
       },
       { clock: systemClock, date: () => new Date(), random: (length) => randomBytes(length), logger, addressBook },
     );

@@ -210,10 +210,14 @@ export const configSchema = z.strictObject({
   notify: notifyEntry,
   raft: z
     .strictObject({
-      heartbeat: duration(10, 10_000).prefault('100ms').describe('How often the leader tells the others that it lives'),
+      heartbeat: duration(10, 10_000)
+        .prefault('100ms')
+        .describe('How often a follower with a waiting vote probes the leader. Heartbeats are five times rarer'),
       election: duration(50, 60_000)
         .prefault('300ms')
-        .describe('How long they wait for a silent leader: at least three heartbeats, and ten round trips'),
+        .describe(
+          'At least three times `heartbeat`, and ten round trips. A probe waits a sixth of it, and an idle follower five times it',
+        ),
     })
     .prefault({}),
   signing: z

@@ -1,13 +1,15 @@
 /**
- * Checks whether the peer is still alive. Pings measure the round trip. They also make sure that a
+ * Checks whether the peer is still alive. Pings measure the round trip. A quiet peer gets one too, so that a
  * healthy connection is never silent. If a peer hangs with its socket open, its silence shows it. A
  * reset is noticed by the socket, not here.
  */
 
 import type { Clock } from '@quorumsign/base';
 
-/** Time between two pings. If two thirds of `silenceMs` is less, that is used instead. */
-const PING_INTERVAL_MS = 1000;
+/** Time between two pings while other packets arrive. */
+const PING_INTERVAL_MS = 5000;
+/** A peer that has been quiet for this part of `silenceMs` gets a ping. */
+const QUIET_PART = 0.5;
 export const SILENCE_MS_DEFAULT = 1500;
 /** Weight of a new round trip in the smoothed one: 1/8, as in TCP (RFC 6298, section 2). */
 const RTT_WEIGHT = 1 / 8;
@@ -30,7 +32,6 @@ export class Liveness {
   #heardMs: number;
   #bytesHeard = 0;
   #rttMs: number | undefined;
-  #cancelPing: () => void = () => {};
   #cancelSilence: () => void = () => {};
 
   constructor(clock: Clock, silenceMs: number, effects: LivenessEffects) {
@@ -38,8 +39,8 @@ export class Liveness {
     this.#silenceMs = silenceMs;
     this.#effects = effects;
     this.#heardMs = clock.nowMs();
-    this.#ping();
-    this.#watch(silenceMs);
+    effects.sendPing(this.#nextPing());
+    this.#watch(Math.min(PING_INTERVAL_MS, QUIET_PART * silenceMs));
   }
 
   /** Smoothed round trip; undefined before the first pong. */
@@ -76,15 +77,8 @@ export class Liveness {
   }
 
   stop(): void {
-    this.#cancelPing();
     this.#cancelSilence();
     for (const finish of [...this.#probes.values()]) finish(false);
-  }
-
-  #ping(): void {
-    const intervalMs = Math.min(PING_INTERVAL_MS, Math.floor((this.#silenceMs * 2) / 3));
-    this.#cancelPing = this.#clock.setTimer(intervalMs, () => this.#ping());
-    this.#effects.sendPing(this.#nextPing());
   }
 
   #nextPing(): bigint {
@@ -101,7 +95,10 @@ export class Liveness {
     const now = this.#clock.nowMs();
     const quietMs = now - this.#heardMs;
     if (quietMs < this.#silenceMs) {
-      this.#watch(Math.max(1, this.#silenceMs - quietMs));
+      const patientMs = QUIET_PART * this.#silenceMs;
+      const toPingMs = Math.min(this.#pingSentMs + PING_INTERVAL_MS - now, patientMs - quietMs);
+      this.#watch(Math.ceil(toPingMs > 0 ? toPingMs : this.#silenceMs - Math.max(patientMs, quietMs)));
+      if (toPingMs <= 0) this.#effects.sendPing(this.#nextPing());
       return;
     }
     const graceMs = Math.ceil(this.#silenceMs / 8);
@@ -114,6 +111,8 @@ export class Liveness {
     const hung = now - dueMs > graceMs;
     if (arriving || hung) {
       this.#watch(graceMs);
+      // Both ends may have hung together, and then neither has sent anything.
+      if (hung) this.#effects.sendPing(this.#nextPing());
       return;
     }
     this.#effects.silent(quietMs);

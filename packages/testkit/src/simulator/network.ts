@@ -12,7 +12,7 @@ import type { EventQueue } from './event-queue.js';
 import type { Random } from './random.js';
 
 /** Silence after which an end closes a connection, ms. */
-const SILENCE_MS = 1000;
+const SILENCE_MS = 1500;
 const RECONNECT_MS = 60;
 
 /** What the network needs of a process. */

@@ -151,7 +151,9 @@ export interface Illness {
     | 'sends-nothing'
     | 'hears-nothing'
     | 'lossy'
-    | 'mute-leader';
+    | 'mute-leader'
+    | 'hiccups'
+    | 'one-bad-link';
   /** The length of a write, a stall, a round trip or the first pause before a resend. */
   readonly ms: number;
   /** Whom it strikes. `node`: the cosigner that serves the node. */

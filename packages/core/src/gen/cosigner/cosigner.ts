@@ -131,6 +131,10 @@ export interface Frame {
   pulse?:
     | Pulse
     | undefined;
+  /** The sender misses the leader. The leader answers with a heartbeat, and a follower probes it too. */
+  probe?:
+    | boolean
+    | undefined;
   /** Sent when the record of a chain changes, and while the chain is held. */
   pauses?: PauseNotes | undefined;
 }
@@ -1017,6 +1021,7 @@ function createBaseFrame(): Frame {
     shareCopies: undefined,
     served: undefined,
     pulse: undefined,
+    probe: undefined,
     pauses: undefined,
   };
 }
@@ -1095,6 +1100,9 @@ export const Frame: MessageFns<Frame> = {
     }
     if (message.pulse !== undefined) {
       Pulse.encode(message.pulse, writer.uint32(186).fork()).join();
+    }
+    if (message.probe !== undefined) {
+      writer.uint32(192).bool(message.probe);
     }
     if (message.pauses !== undefined) {
       PauseNotes.encode(message.pauses, writer.uint32(242).fork()).join();
@@ -1299,6 +1307,14 @@ export const Frame: MessageFns<Frame> = {
             }
 
             message.pulse = Pulse.decode(reader, reader.uint32());
+            continue;
+          }
+          case 24: {
+            if (tag !== 192) {
+              break;
+            }
+
+            message.probe = reader.bool();
             continue;
           }
           case 30: {

@@ -10,9 +10,9 @@ import type { Outbox } from '../wire/outbox.js';
 import { SLOW_MS_MIN } from './block-times.js';
 import { DelayMeter } from './delay-meter.js';
 
-/** With every second heartbeat. Followers have no frames for each other, so they are slower while all is well. */
+/** While all is well, a pulse waits for a frame that leaves anyway, such as the next heartbeat. */
 const PULSE_MS = 180;
-const CALM_PULSE_MS = 1000;
+const CALM_PULSE_MS = 550;
 /** An older pulse says nothing about its sender. */
 const STALE_MS = 2500;
 /** A timer may be this late. */
@@ -39,6 +39,7 @@ export interface Beat {
 interface Link {
   readonly roundTrips: DelayMeter;
   sentMs: number;
+  roundTripMs?: number;
   heard?: { readonly pulse: Pulse; readonly atMs: number };
   /** The peer's clock less this one, by the slowest pulse that was not echoed yet. */
   offsetMs?: number | undefined;
@@ -120,6 +121,7 @@ export class Vitals {
     link.offsetMs = Math.min(link.offsetMs ?? Number.POSITIVE_INFINITY, pulse.sentMs - nowMs);
     if (pulse.echoMs === undefined) return;
     const tookMs = Math.max(0, (nowMs - pulse.echoMs) | 0);
+    link.roundTripMs = tookMs;
     link.roundTrips.add(tookMs, nowMs);
     if (2 * pulse.latestMs < tookMs) this.#anyLink.add(tookMs, nowMs);
     if (tookMs < this.#slowMs) link.awaitedMs = undefined;
@@ -137,6 +139,11 @@ export class Vitals {
     const nowMs = this.#deps.nowMs();
     const peakMs = this.#forThreshold([...this.#links.values()].map(({ roundTrips }) => roundTrips.peakMs(nowMs)));
     return peakMs ? Math.min(peakMs, this.#anyLink.delayMs(nowMs)) : 0;
+  }
+
+  /** @returns undefined until the peer has echoed a pulse on this connection */
+  roundTripMs(peer: string): number | undefined {
+    return this.#links.get(peer)?.roundTripMs;
   }
 
   disconnected(peer: string): void {

@@ -16,6 +16,7 @@ import {
   type SoftState,
 } from 'raft-ts';
 import { badInput, isRaftErrorByPeer, readFromPeer } from '../errors.js';
+import { Periodic } from '../periodic.js';
 import type { Batches } from '../storage/batches.js';
 import { readyRecords } from '../storage/records.js';
 import { QUIET_MS_MAX } from '../ticker.js';
@@ -23,7 +24,6 @@ import type { CoreDeps, CoreOptions } from '../types.js';
 import { decodeSnapshotData, encodeIntent } from './entry-data.js';
 import type { ReplicatedState } from './replicated-state.js';
 import type { LogView, SignStateReplicator } from './sign-state-replicator.js';
-import { GRACE_MS_MAX } from './strain.js';
 
 /**
  * The log is compacted after this many committed entries. An eighth of them is kept for followers
@@ -38,11 +38,10 @@ const COMPACT_AFTER_ENTRIES = 4096;
 const LOG_BYTES_MAX = 64 * 1024 * 1024;
 /** Added for each entry, because even an empty one takes some hundred bytes of the heap. */
 const ENTRY_BYTES = 1024;
-/**
- * When the leader is gone, the other members stand for election one after another, with this time
- * between them.
- */
+/** The members of a new log stand for election one after another, with this time between them. */
 const CAMPAIGN_STAGGER_MS = 40;
+/** Votes find a silent leader (`doubt.ts`), so Raft's heartbeats and its lease are this many times slower. */
+const IDLE_FACTOR = 5;
 /**
  * A member whose write has taken this long leaves Raft alone until it ends. Otherwise entries and
  * replies would pile up behind the write, until a limit ended the process.
@@ -63,6 +62,8 @@ export interface ReplicatedLogDeps {
   writingMs(): number;
   /** What this member and its quickest peers need for a write and a round trip. */
   delayMs(): number;
+  /** Whether a peer needs heartbeats at the full pace: one of release 0.4.0. */
+  hasOlderPeer(): boolean;
   /** Puts a message into the next frame for its receiver. */
   post(message: Message): void;
   /**
@@ -77,6 +78,7 @@ export interface ReplicatedLogDeps {
 export class ReplicatedLog implements SignStateReplicator {
   readonly #raft: Raft;
   readonly #deps: ReplicatedLogDeps;
+  readonly #beat: Periodic;
   #soft: SoftState;
   #snapshot: Snapshot | undefined;
   #committed = 0n;
@@ -96,13 +98,16 @@ export class ReplicatedLog implements SignStateReplicator {
     for (const entry of restored.entries) state.append(entry);
     this.#logBytes = sizeOf(restored.entries);
     const heartbeatTicks = Math.max(1, Math.round(options.heartbeatMs / options.tickMs));
+    // Rounding to ticks must not bring the election below three heartbeats.
+    const electionTicks = Math.max(3 * heartbeatTicks, Math.round(options.electionMs / options.tickMs));
+    this.#beat = new Periodic(options.heartbeatMs, deps.monotonicMs());
     this.#raft = deps.createRaft(
       {
         name: options.name,
         members: options.members.map((member) => member.name),
-        // Rounding to ticks must not bring the election below three heartbeats.
-        electionTicks: Math.max(3 * heartbeatTicks, Math.round(options.electionMs / options.tickMs)),
-        heartbeatTicks,
+        electionTicks,
+        leaseTicks: IDLE_FACTOR * electionTicks,
+        heartbeatTicks: IDLE_FACTOR * heartbeatTicks,
         random: (bound) => deps.randomInteger(bound),
         uncommittedBytesMax: LOG_BYTES_MAX / 4,
       },
@@ -138,17 +143,27 @@ export class ReplicatedLog implements SignStateReplicator {
 
   get hasLeader(): boolean {
     const { leader } = this.#soft;
-    return this.isLeader || (leader !== undefined && this.#deps.isConnected(leader));
+    return this.isLeader ? this.#reachesMajority : leader !== undefined && this.#deps.isConnected(leader);
   }
 
-  tick(now: number, graceMs = 0): void {
+  get #reachesMajority(): boolean {
+    const { members } = this.#deps.options;
+    return members.filter(({ name }) => this.#deps.isConnected(name)).length >= Math.floor(members.length / 2);
+  }
+
+  tick(now: number): void {
     const mayVote = this.#deps.mayVote();
     // If slow members are needed, the usual timeout would end each election before its votes arrive.
     const neededMs = Math.min(STUCK_MS, DELAYS_PER_ELECTION * this.#deps.delayMs());
     const isElecting = this.#electingSinceMs !== undefined && now - this.#electingSinceMs < neededMs;
-    const slowMs = Math.min(GRACE_MS_MAX, neededMs - this.#deps.options.electionMs);
-    this.#count(now, Number.POSITIVE_INFINITY, mayVote && !isElecting && !this.#isStuck, Math.max(graceMs, slowMs));
+    this.#count(now, Number.POSITIVE_INFINITY, mayVote && !isElecting && !this.#isStuck);
     if (!mayVote) return;
+    if (this.#beat.isDue(now)) {
+      if (this.#deps.hasOlderPeer()) for (const { name } of this.#deps.options.members) this.heartbeat(name);
+      // The others may have heard the leader after the last pre-vote. Another one makes them probe it again.
+      if (this.#raft.leader === undefined && this.#raft.status().role === 'pre-candidate' && !this.#isStuck)
+        this.#raft.campaign();
+    }
     // A liar can fill this log right up to the limit. It then wins every election, but no follower
     // can take it with one more entry. So the limit holds for this member's own entries too.
     this.#dropIfTooLong();
@@ -171,16 +186,17 @@ export class ReplicatedLog implements SignStateReplicator {
     const latestMs = this.#countedMs + QUIET_MS_MAX;
     if (!this.#deps.mayVote() || this.#isStuck) return latestMs - now;
     const raftMs = this.#countedMs + this.#raft.quietTicks * this.#deps.options.tickMs;
-    return Math.min(raftMs, this.#campaignAtMs ?? raftMs, latestMs) - now;
+    const leftMs = Math.min(raftMs, this.#campaignAtMs ?? raftMs, latestMs) - now;
+    return this.#deps.hasOlderPeer() ? Math.min(leftMs, this.#beat.leftMs(now)) : leftMs;
   }
 
   /** Tells Raft of the ticks that have passed, but of no more than `ticksMax`. */
-  #count(now: number, ticksMax: number, campaigns: boolean, graceMs = 0): void {
+  #count(now: number, ticksMax: number, campaigns: boolean): void {
     const { tickMs } = this.#deps.options;
     this.#countedMs = Math.max(this.#countedMs, now - QUIET_MS_MAX);
     const ticks = Math.min(ticksMax, Math.round((now - this.#countedMs) / tickMs));
     this.#countedMs += ticks * tickMs;
-    for (let left = ticks; left > 0; left--) this.#raft.tick(campaigns, Math.floor(graceMs / tickMs));
+    for (let left = ticks; left > 0; left--) this.#raft.tick(campaigns);
   }
 
   persisted(ticket: bigint): void {
@@ -193,8 +209,7 @@ export class ReplicatedLog implements SignStateReplicator {
     // election timeout then.
     const isNew = this.#soft.term === 0n && this.#raft.leader === undefined && this.#campaignAtMs === undefined;
     const { members, name } = this.#deps.options;
-    const others = members.filter((member) => this.#deps.isConnected(member.name)).length;
-    if (!isNew || !this.#deps.mayVote() || others < Math.floor(members.length / 2)) return;
+    if (!isNew || !this.#deps.mayVote() || !this.#reachesMajority) return;
     const rank = members.findIndex((member) => member.name === name);
     this.#campaignAtMs = this.#deps.deps.monotonicMs() + rank * CAMPAIGN_STAGGER_MS;
   }
@@ -204,14 +219,20 @@ export class ReplicatedLog implements SignStateReplicator {
   }
 
   peerLost(peer: string): void {
-    const wasLeader = this.#raft.leader === peer;
     this.#raft.peerUnreachable(peer);
-    this.#raft.leaderLost(peer);
-    if (!wasLeader || !this.#deps.mayVote()) return;
-    const { members, name } = this.#deps.options;
-    const rank = members.filter((member) => member.name !== peer).findIndex((member) => member.name === name);
-    if (rank === 0) this.#raft.campaign();
-    else this.#campaignAtMs = this.#deps.deps.monotonicMs() + rank * CAMPAIGN_STAGGER_MS;
+    this.leaderLost(peer);
+  }
+
+  /** All followers may stand at once, because Raft orders rivals by their logs and names. */
+  leaderLost(leader: string): void {
+    if (this.#raft.leader !== leader) return;
+    // A campaign comes first, so that a pre-vote that has waited meets its rival.
+    if (this.#deps.mayVote() && !this.#isStuck) this.#raft.campaign();
+    else this.#raft.leaderLost(leader);
+  }
+
+  heartbeat(peer: string): void {
+    this.#raft.heartbeat(peer);
   }
 
   /** While this member may not vote, it ignores the messages of elections, and only follows. */

@@ -39,17 +39,13 @@ export interface SignStateReplicator {
   /** Undefined when unknown. */
   readonly leader: string | undefined;
   readonly isLeader: boolean;
-  /** This cosigner leads, or is connected to the leader. */
+  /** This cosigner leads a majority that is connected, or is connected to the leader. */
   readonly hasLeader: boolean;
   /** The commit index, as far as this member knows. */
   readonly committed: bigint;
 
-  /**
-   * Time has passed. Call it when {@link quietMs} is over.
-   *
-   * @param graceMs - how much longer than usual the current leader is kept
-   */
-  tick(nowMs: number, graceMs?: number): void;
+  /** Time has passed. Call it when {@link quietMs} is over. */
+  tick(nowMs: number): void;
   /** Time has passed, and a peer's frame has come. So nothing begins here for lack of frames. */
   pass(nowMs: number): void;
   /** Time until `tick` does something, ms; perhaps less. */
@@ -72,6 +68,10 @@ export interface SignStateReplicator {
    * once.
    */
   peerLost(peer: string): void;
+  /** The same for a leader that is connected, but silent. Its next message makes it the leader again. */
+  leaderLost(leader: string): void;
+  /** Shows a peer at once that this cosigner leads, if it does. */
+  heartbeat(peer: string): void;
 
   /** Appends an entry. @returns its index; undefined if the log accepts no entries now */
   propose(data: Uint8Array): bigint | undefined;

@@ -6,6 +6,7 @@ import type { Vitals } from '../cluster/vitals.js';
 import type { Coordinator } from '../coordinator/coordinator.js';
 import type { OwnStore } from '../fence/own-store.js';
 import type { Holds } from '../holds/holds.js';
+import type { Doubt } from '../replication/doubt.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { OwnResets } from '../resets/chain-resets.js';
@@ -30,6 +31,7 @@ interface CreateRequestsDeps {
   readonly holds: Pick<Holds, 'readings' | 'refusal'>;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
+  readonly doubt: Pick<Doubt, 'forwarded'>;
   readonly ownStore: Pick<OwnStore, 'releases'>;
   readonly resets: OwnResets;
   readonly view: ClusterView;
@@ -81,7 +83,10 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     term: () => log.term,
     leaderConnection: () => (log.leader === undefined ? undefined : connections.get(log.leader)),
     whyNot: (chainId) => whyUnsigned(given, chainId),
-    forward: (request, to) => forwarding.forward(request, to),
+    forward: (request, to) => {
+      forwarding.forward(request, to);
+      given.doubt.forwarded();
+    },
     tellHeight: (asked) => {
       for (const peer of connections.keys()) outbox.frame(peer).askedHeights.push(asked);
     },

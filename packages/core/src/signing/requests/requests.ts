@@ -130,6 +130,11 @@ export class Requests {
     return this.#held.size === 0;
   }
 
+  get hasForwarded(): boolean {
+    for (const { forwardedTo } of this.#held.values()) if (forwardedTo !== undefined) return true;
+    return false;
+  }
+
   get(id: number): HeldRequest | undefined {
     return this.#held.get(id);
   }

@@ -60,8 +60,8 @@ export class ResultLog {
   }
 
   /**
-   * Writes results to the log, some time after their answers. They leave with the next heartbeat or
-   * intent.
+   * Writes results to the log, some time after their answers. They leave with the next intent or
+   * housekeeping.
    */
   propose(): void {
     if (this.#results.length === 0) return;

@@ -14,7 +14,9 @@ const SHARE_COPIES = 2;
 const NUMBERED_HOLDS = 4;
 /** It measures itself, and sends pulses. Release 0.4.0 is the first with this bit. */
 const PULSES = 8;
-export const ALL_FEATURES: number = ANY_CHAIN_NONCES | SHARE_COPIES | NUMBERED_HOLDS | PULSES;
+/** It answers probes, and needs few heartbeats. Release 0.4.0 lacks this bit. */
+export const PROBES = 16;
+export const ALL_FEATURES: number = ANY_CHAIN_NONCES | SHARE_COPIES | NUMBERED_HOLDS | PULSES | PROBES;
 
 /**
  * Releases 0.2.0 to 0.4.0 all name the same protocol version in their hello, so only a frame tells

@@ -4,7 +4,7 @@
  *
  * A frame leaves at the end of the step if a signature waits for something in it. Acknowledgements,
  * commit indexes and entries that only complete the other logs can wait for such a frame, or for
- * the next heartbeat. So they do not wake up any process by themselves.
+ * the next housekeeping. So they do not wake up any process by themselves.
  */
 
 import { BinaryWriter } from '@bufbuild/protobuf/wire';

@@ -37,7 +37,7 @@ export function splitFrame(frame: Frame, bytesMax: number, sizeOf: (frame: Frame
 
 /** Each function puts one item of the frame into another frame. */
 function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
-  const { position, remembered, lives: resets, stores, marks, served, pulse } = frame;
+  const { position, remembered, lives: resets, stores, marks, served, pulse, probe } = frame;
   if (served !== undefined) {
     yield (into) => {
       into.served = served;
@@ -55,9 +55,10 @@ function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
       into.lives = resets;
     };
   }
-  if (pulse !== undefined) {
+  if (pulse !== undefined || probe !== undefined) {
     yield (into) => {
       into.pulse = pulse;
+      into.probe = probe;
     };
   }
   for (const each of frame.shareReplies) yield (into) => into.shareReplies.push(each);

@@ -10,7 +10,7 @@ import { type Checker, Violation, type WorldEvent } from '../world-events.js';
 
 const MISSED_MAX = 2;
 /** Loss is random, so it takes longer to tell from a hiccup. A bad link to the node shows only in the blocks. */
-const MISSED_MAX_BY: Partial<Record<Illness['kind'], number>> = { lossy: 6, 'far-from-node': 6 };
+const MISSED_MAX_BY: Partial<Record<Illness['kind'], number>> = { lossy: 6, 'far-from-node': 6, hiccups: 0 };
 const ELECTIONS_MAX = 2;
 
 export class HealthySign implements Checker {

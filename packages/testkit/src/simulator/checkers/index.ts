@@ -8,6 +8,7 @@ import { ChangeEnds } from './change-ends.js';
 import { ClosedEpochs } from './closed-epochs.js';
 import { DurableMarks } from './durable-marks.js';
 import { EntryBeforeAnswer } from './entry-before-answer.js';
+import { Failover } from './failover.js';
 import { FirstStoreWaits } from './first-store-waits.js';
 import { HealthySign } from './healthy-sign.js';
 import { HoldersBeforeClosing } from './holders-before-closing.js';
@@ -73,7 +74,7 @@ function checkersOfChains(plan: Plan, verify: VerifySignature): Checker[] {
     new HonestNotFenced(plan),
     new ShareToLeader(plan),
     new Liveness(plan),
-    ...(plan.sickness === undefined ? [] : [new HealthySign(plan, plan.sickness)]),
+    ...(plan.sickness === undefined ? [] : [new HealthySign(plan, plan.sickness), new Failover(plan, plan.sickness)]),
     ...(plan.liars.length === 0 ? [new HonestHeights()] : []),
     ...(plan.faulty.length === 0 ? [new ChangeEnds(plan)] : []),
   ];

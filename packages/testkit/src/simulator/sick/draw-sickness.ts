@@ -23,10 +23,12 @@ export function withSickness(plan: Plan, random: Random): Plan {
     return { kind, ms: random.between(low, high), at: random.pick(['leader', 'leader', 'follower', 'node'] as const) };
   });
   const atMs = random.between(6000, 8000);
+  const durationMs = atMs + (random.chance(0.1) ? 60_000 : 20_000);
+  const harmless: Illness = { kind: random.pick(['hiccups', 'one-bad-link'] as const), ms: 45, at: 'leader' };
   return {
     ...plan,
-    sickness: { atMs, illnesses },
-    durationMs: atMs + (random.chance(0.1) ? 60_000 : 20_000),
+    sickness: { atMs, illnesses: random.chance(0.15) ? [harmless] : illnesses },
+    durationMs,
     blockMs: 1000,
     disk: 'records',
     network: { ...plan.network, jitterMs: Math.min(2, plan.network.jitterMs), datagrams: false },

@@ -74,6 +74,10 @@ export class Sickness {
     if (kind === 'stuttering-disk') this.#stutter(name, { stoppedMs: ms, runsMs: 700 }, (is) => this.#hang(name, is));
     if (kind === 'starved-cpu')
       this.#stutter(name, { stoppedMs: ms, runsMs: 2 }, (is) => machine(name).process?.pause(is));
+    if (kind === 'hiccups')
+      this.#stutter(name, { stoppedMs: ms, runsMs: ms }, (is) => machine(name).process?.pause(is));
+    if (kind === 'one-bad-link')
+      network.cut(name, [this.node.home, ...members].find((other) => other !== name) ?? name);
     if (kind === 'sends-nothing') for (const other of members) network.cut(name, other);
     if (kind === 'hears-nothing') for (const other of members) network.cut(other, name);
   }

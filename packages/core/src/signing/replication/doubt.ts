@@ -1,0 +1,139 @@
+/**
+ * Lets votes find a silent leader (docs/design.md#a-silent-leader). A follower whose vote waits in silence
+ * sends a probe to all members. The leader answers it, and each other follower probes the leader too.
+ *
+ * A follower gives the leader up only when its own probe has had no answer. That costs no term, because
+ * Raft's pre-vote succeeds only if a majority has done the same.
+ */
+
+import type { CoreOptions } from '../types.js';
+import type { Outbox } from '../wire/outbox.js';
+
+/** A vote may take this long beyond its round trip, so that most votes cause no probe. */
+const USUAL_MS = 15;
+/** The patience with a quick leader, as a part of the election timeout. */
+const PATIENCE_OF_ELECTION = 1 / 6;
+/** A leader that has kept a probe waiting gets so many times as long for the next one. */
+const PATIENCE_FACTOR = 2;
+const HALF_LIFE_MS = 30_000;
+/** A longer silence was a failure, and says nothing about the pauses of a busy member. */
+const PAUSE_MS_MAX = 1000;
+
+export interface DoubtDeps {
+  readonly options: Pick<CoreOptions, 'tickMs' | 'heartbeatMs' | 'electionMs'>;
+  readonly outbox: Pick<Outbox, 'urgentFrame'>;
+  nowMs(): number;
+  /** The connected peers. */
+  peers(): Iterable<string>;
+  /** Undefined: none is known, or this cosigner leads. */
+  leader(): string | undefined;
+  /** Undefined: not measured yet. */
+  roundTripMs(peer: string): number | undefined;
+  /** Whether a vote of an own node waits for a leader. */
+  isWaiting(): boolean;
+  giveUp(leader: string): void;
+}
+
+interface Probe {
+  readonly sentMs: number;
+  lookedMs: number;
+  /** Only the time in which this cosigner would have read an answer. */
+  waitedMs: number;
+}
+
+/** What has happened since the last frame of a peer. */
+interface Silence {
+  readonly sinceMs: number;
+  readonly answersProbes: boolean;
+  forwardedMs?: number;
+  probe?: Probe;
+}
+
+export class Doubt {
+  readonly #deps: DoubtDeps;
+  readonly #silences = new Map<string, Silence>();
+  /** By peer: the longest time that it took for a probe, beyond the round trip. */
+  readonly #pauses = new Map<string, { readonly tookMs: number; readonly atMs: number }>();
+
+  constructor(deps: DoubtDeps) {
+    this.#deps = deps;
+  }
+
+  /** Whether a probe waits for its answer. Ticks must come at a steady pace then. */
+  get isOpen(): boolean {
+    return this.#ofLeader()?.probe !== undefined;
+  }
+
+  /** Whether a peer runs release 0.4.0, which knows a leader only by its heartbeats. */
+  get hasOlderPeer(): boolean {
+    return this.#silences.values().some(({ answersProbes }) => !answersProbes);
+  }
+
+  /** Any frame is a sign of life. */
+  heard(peer: string, answersProbes: boolean): void {
+    const nowMs = this.#deps.nowMs();
+    const tookMs = nowMs - (this.#silences.get(peer)?.probe?.sentMs ?? nowMs) - (this.#deps.roundTripMs(peer) ?? 0);
+    if (tookMs <= PAUSE_MS_MAX && tookMs > this.#pauseMs(peer)) this.#pauses.set(peer, { tookMs, atMs: nowMs });
+    this.#silences.set(peer, { sinceMs: nowMs, answersProbes });
+  }
+
+  disconnected(peer: string): void {
+    this.#silences.delete(peer);
+  }
+
+  /** A vote has gone to the leader. */
+  forwarded(): void {
+    const silence = this.#ofLeader();
+    if (silence !== undefined) silence.forwardedMs ??= this.#deps.nowMs();
+  }
+
+  /** Another follower misses the leader. Its word counts for nothing, so this one asks for itself. */
+  share(): void {
+    const leader = this.#deps.leader();
+    if (leader !== undefined) this.#probe([leader]);
+  }
+
+  /** @param isBehind - frames wait to be read, and the leader's may be among them */
+  tick(isBehind: boolean): void {
+    const { options, nowMs, peers, roundTripMs, isWaiting, giveUp } = this.#deps;
+    const leader = this.#deps.leader();
+    const silence = this.#ofLeader();
+    if (leader === undefined || silence === undefined) return;
+    const { sinceMs, forwardedMs, probe } = silence;
+    if (probe === undefined) {
+      // A leader that was heard since the last vote may keep that one waiting for long, and is asked less often.
+      const dueMs = forwardedMs === undefined ? sinceMs + options.heartbeatMs : forwardedMs + USUAL_MS;
+      if (nowMs() >= dueMs + (roundTripMs(leader) ?? 0) && !isBehind && isWaiting()) this.#probe(peers());
+      return;
+    }
+    // A tick that comes late shows that this process had no CPU. The answer may lie in its socket.
+    if (!isBehind) probe.waitedMs += Math.min(nowMs() - probe.lookedMs, 2 * options.tickMs);
+    probe.lookedMs = nowMs();
+    if (probe.waitedMs >= this.#patienceMs(leader, silence)) giveUp(leader);
+  }
+
+  #probe(peers: Iterable<string>): void {
+    const silence = this.#ofLeader();
+    if (silence === undefined || silence.probe !== undefined) return;
+    const nowMs = this.#deps.nowMs();
+    silence.probe = { sentMs: nowMs, lookedMs: nowMs, waitedMs: 0 };
+    for (const peer of peers) this.#deps.outbox.urgentFrame(peer).probe = true;
+  }
+
+  #patienceMs(leader: string, { answersProbes }: Silence): number {
+    const { electionMs } = this.#deps.options;
+    const roundTripMs = this.#deps.roundTripMs(leader);
+    if (roundTripMs === undefined || !answersProbes) return electionMs;
+    return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs, PATIENCE_FACTOR * this.#pauseMs(leader));
+  }
+
+  #pauseMs(peer: string): number {
+    const pause = this.#pauses.get(peer);
+    return pause === undefined ? 0 : pause.tookMs / 2 ** ((this.#deps.nowMs() - pause.atMs) / HALF_LIFE_MS);
+  }
+
+  #ofLeader(): Silence | undefined {
+    const leader = this.#deps.leader();
+    return leader === undefined ? undefined : this.#silences.get(leader);
+  }
+}

@@ -1,0 +1,247 @@
+import { describe, expect, it } from 'vitest';
+import { Frame, RaftMessage_Type as RaftType } from '../src/gen/cosigner/cosigner.js';
+import { PROBES } from '../src/signing/wire/features.js';
+import { encodeRaftMessage } from '../src/signing/wire/frame-codec.js';
+import { emptyFrame } from '../src/signing/wire/split-frame.js';
+import { CoreCluster } from './core-cluster.js';
+
+async function settled({ apartMs = 0, prepare = () => {}, ...options } = {}) {
+  const cluster = await CoreCluster.create({ seed: 1, delayMs: 1, ...options });
+  cluster.apartMs = apartMs;
+  prepare(cluster);
+  cluster.run(3000);
+  const leader = cluster.leader();
+  const followers = cluster.names.filter((name) => name !== leader);
+  let height = 0n;
+  const begin = (name) => cluster.begin(name, cluster.vote({ height: ++height }));
+  /** @returns the time until the signature */
+  const signMs = (name, asked = begin(name)) => {
+    const sinceMs = cluster.nowMs;
+    cluster.run(2400, () => asked.outcome !== undefined);
+    expect(asked.outcome?.kind).toBe('signed');
+    return cluster.nowMs - sinceMs;
+  };
+  signMs(followers[0]);
+  cluster.run(1000);
+  const before = cluster.core(leader).status().term;
+  const newTerms = (names = cluster.names) =>
+    Math.max(...names.map((name) => Number(cluster.core(name).status().term - before)));
+  return { cluster, leader, followers, begin, signMs, newTerms };
+}
+
+/** The process gets no CPU, and keeps its connections. @returns the function that wakes it */
+function stop(cluster, name) {
+  const member = cluster.member(name);
+  const { run } = member;
+  const unread = [];
+  member.run = (input) => unread.push(input);
+  return () => {
+    member.run = run;
+    for (const input of unread) run(input);
+  };
+}
+
+/** What the wire shows of release 0.4.0. */
+const asOlder = (names) => (cluster) => {
+  cluster.tamper = (from, to, frame) => {
+    if (names.includes(from)) frame.features &= ~PROBES;
+    if (names.includes(from) || names.includes(to)) frame.probe = undefined;
+  };
+};
+
+function count(cluster, isCounted, run) {
+  let frames = 0;
+  cluster.isFull = (from, to, frame) => {
+    if (isCounted(frame, from, to)) frames++;
+    return false;
+  };
+  run();
+  return frames;
+}
+const hasHeartbeat = (frame) => frame.raft.some(({ type }) => type === RaftType.HEARTBEAT);
+
+describe('a leader that hangs', () => {
+  it.each([
+    [3, 2],
+    [5, 3],
+  ])('is replaced within 100 ms by %i members, whichever follower has the vote', async (members, threshold) => {
+    for (let at = 0; at < members - 1; at++) {
+      const { cluster, leader, followers, signMs, newTerms } = await settled({ seed: at + 1, members, threshold });
+      // The signers of this vote have a longer log than the others.
+      signMs(leader);
+      stop(cluster, leader);
+      expect(signMs(followers[at])).toBeLessThan(100);
+      expect(newTerms(followers)).toBe(1);
+    }
+  });
+
+  it('costs at most seven more round trips between distant members', async () => {
+    const { cluster, leader, followers, signMs } = await settled({ apartMs: 80 });
+    stop(cluster, leader);
+    expect(signMs(followers[0])).toBeLessThan(100 + 7 * 80);
+  });
+
+  it('is replaced if it has hung in the middle of the vote', async () => {
+    const { cluster, leader, followers, begin, signMs } = await settled();
+    cluster.slowDisks.set(leader, 30);
+    const asked = begin(followers[0]);
+    cluster.run(10);
+    stop(cluster, leader);
+    expect(signMs(followers[0], asked)).toBeLessThan(150);
+  });
+
+  it('is replaced if the follower with the vote had lost it before', async () => {
+    const { cluster, leader, followers, begin, signMs } = await settled();
+    cluster.partition(leader, followers[0]);
+    const asked = begin(followers[0]);
+    cluster.run(20);
+    stop(cluster, leader);
+    expect(signMs(followers[0], asked)).toBeLessThan(200);
+  });
+
+  it('is replaced without any vote, when its lease ends', async () => {
+    const { cluster, leader, followers } = await settled();
+    stop(cluster, leader);
+    expect(cluster.run(2000, () => followers.some((name) => cluster.core(name).status().role === 'leader'))).toBe(true);
+  });
+});
+
+describe('no term is lost to', () => {
+  it('a pause of the leader for 60 ms', async () => {
+    const { cluster, leader, followers, signMs, newTerms } = await settled();
+    const wake = stop(cluster, leader);
+    const [asked] = followers.map((name) => cluster.begin(name, cluster.vote({ height: 5n })));
+    cluster.run(60);
+    wake();
+    expect(signMs(followers[0], asked)).toBeLessThan(10);
+    cluster.run(500);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('pauses of a busy leader that grow to 400 ms, although a hang is found as soon as ever minutes later', async () => {
+    const { cluster, leader, followers, begin, signMs, newTerms } = await settled();
+    for (const pauseMs of [60, 80, 110, 160, 250, 400]) {
+      const wake = stop(cluster, leader);
+      const asked = begin(followers[0]);
+      cluster.run(pauseMs);
+      wake();
+      signMs(followers[0], asked);
+      cluster.run(6000);
+    }
+    expect(newTerms()).toBe(0);
+    cluster.run(130_000);
+    stop(cluster, leader);
+    expect(signMs(followers[0])).toBeLessThan(100);
+  });
+
+  it('a machine that stalls all members while a probe is open', async () => {
+    const { cluster, leader, followers, begin, signMs, newTerms } = await settled();
+    const wake = stop(cluster, leader);
+    const asked = begin(followers[0]);
+    cluster.run(25);
+    cluster.nowMs += 500;
+    cluster.run(5);
+    wake();
+    signMs(followers[0], asked);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('followers that are behind with their frames', async () => {
+    const { cluster, leader, followers, begin, signMs, newTerms } = await settled();
+    const wake = stop(cluster, leader);
+    const asked = begin(followers[0]);
+    cluster.run(25);
+    for (let ticks = 0; ticks < 30; ticks++) {
+      cluster.nowMs += 10;
+      for (const name of followers) cluster.input(name, (core) => core.tick(10));
+    }
+    cluster.run(5);
+    wake();
+    signMs(followers[0], asked);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('a leader whose disk keeps a vote waiting', async () => {
+    const { cluster, leader, followers, signMs, newTerms } = await settled();
+    cluster.slowDisks.set(leader, 250);
+    expect(signMs(followers[0])).toBeGreaterThan(250);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('a far leader, which gets no probe for an ordinary vote', async () => {
+    const { cluster, followers, signMs, newTerms } = await settled({ apartMs: 200 });
+    expect(
+      count(
+        cluster,
+        ({ probe }) => probe,
+        () => signMs(followers[0]),
+      ),
+    ).toBe(0);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('one link that stalls', async () => {
+    const { cluster, leader, followers, begin, newTerms } = await settled();
+    const [cutOff, other] = followers;
+    cluster.isFull = (from, to) => from !== other && to !== other;
+    begin(cutOff);
+    cluster.run(2000, () => cluster.core(other).leader !== leader);
+    expect(cluster.core(cutOff).leader).toBeUndefined();
+    cluster.isFull = undefined;
+    cluster.run(600);
+    expect(cluster.names.map((name) => cluster.core(name).leader)).toEqual([leader, leader, leader]);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('a follower that sends probes and pre-votes without a reason', async () => {
+    const { cluster, leader, followers, newTerms } = await settled();
+    const [liar, honest] = followers;
+    const term = cluster.core(leader).status().term + 1n;
+    const preVote = encodeRaftMessage({ type: 'pre-vote', term, lastIndex: 1000n, lastTerm: term, force: false });
+    const frame = Frame.encode({ ...emptyFrame(), probe: true, raft: [preVote], features: PROBES }).finish();
+    const grants = count(
+      cluster,
+      ({ raft }) => raft.some(({ type }) => type === RaftType.PRE_VOTE_REPLY),
+      () => {
+        for (let times = 0; times < 200; times++) {
+          cluster.deliver(liar, honest, frame);
+          cluster.run(7);
+        }
+      },
+    );
+    expect([grants, newTerms(), cluster.core(honest).leader]).toEqual([0, 0, leader]);
+  });
+});
+
+it('a leader without votes sends a fifth of the heartbeats, unless a peer runs release 0.4.0', async () => {
+  const perSecond = async (prepare) => {
+    const { cluster, followers } = await settled({ prepare });
+    return (
+      count(
+        cluster,
+        (frame, _, to) => to === followers[0] && hasHeartbeat(frame),
+        () => cluster.run(10_000),
+      ) / 10
+    );
+  };
+  expect(await perSecond()).toBeCloseTo(4, 0);
+  expect(await perSecond(asOlder(['c3']))).toBeGreaterThanOrEqual(19);
+});
+
+it('a leader of release 0.4.0, which answers no probe, has its whole election timeout', async () => {
+  const { cluster, leader, followers, signMs } = await settled({ prepare: asOlder(['c1']) });
+  expect(leader).toBe('c1');
+  stop(cluster, leader);
+  const waitedMs = signMs(followers[0]);
+  expect(waitedMs).toBeGreaterThan(300);
+  expect(waitedMs).toBeLessThan(350);
+});
+
+it('a follower joins the pre-vote of one that sends no probes, once it misses the leader itself', async () => {
+  const { cluster, leader, followers, signMs } = await settled();
+  cluster.tamper = (_, to, frame) => {
+    if (to !== leader) frame.probe = undefined;
+  };
+  stop(cluster, leader);
+  expect(signMs(followers[0])).toBeLessThan(160);
+});
