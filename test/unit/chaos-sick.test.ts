@@ -31,13 +31,9 @@ it('Horcrux has no row that needs a patch', () => {
   expect([list('quorumsign').status, list('horcrux').status]).toEqual([0, 2]);
 });
 
-const MUTE = { name: 'no-answers-follower', verdict: 'passed', looks: [{ sick: [] }] };
 const cost = (misses: number) => ({ atOnset: [], later: Array(misses).fill(13), onHealing: [] });
 const LOSSY = { name: 'lossy-link-serving-follower', verdict: 'failed', doubled: [], cost: cost(8) };
 it.each([
-  ['shows its fault is exempt', MUTE, 'exempt a known failure'],
-  ['is mended fails', { ...MUTE, looks: [{ sick: ['gamma: link'] }] }, 'FAILED it is no longer true'],
-  ['fails otherwise fails', { ...MUTE, verdict: 'failed' }, 'FAILED no-answers-follower'],
   ['comes by chance is exempt', LOSSY, 'exempt a known failure'],
   ['stays away by chance passes', { ...LOSSY, verdict: 'passed' }, 'ok'],
   ['costs more than is known fails', { ...LOSSY, cost: cost(9) }, 'FAILED lossy'],

@@ -174,6 +174,14 @@ describe('a sick member', () => {
     expect(shown({ ...withChains(PLAIN), sick: sick('beta') }, { others: unready }).codes).toEqual(['cosigner-sick']);
   });
 
+  it('a follower that the leader has found mute is named on every cosigner, once', () => {
+    const mute = [{ name: 'gamma', cause: 'mute', delayMs: 24_000, lasting: true, needed: false }];
+    const others = agreeing(withChains(PLAIN)).map((each) => ({ ...each, status: { ...each.status, sick: mute } }));
+    const { codes, headline } = shown(withChains(PLAIN), { others });
+    expect(codes).toEqual(['cosigner-sick']);
+    expect(headline).toContain('gamma is sick: it has answered no request for a share for 24 s');
+  });
+
   it('a busy moment gives no warning', () => {
     expect(shown({ ...withChains(PLAIN), sick: sick('beta', false) }).codes).toEqual([]);
   });

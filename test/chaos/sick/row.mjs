@@ -15,6 +15,9 @@ import { SIGNERS } from './signers.mjs';
 import { strikeOften, verdictOfStrikes } from './strikes.mjs';
 import { SickTarget } from './target.mjs';
 
+/** The leader names a mute follower after three calls that it has missed. */
+const MUTE_NAMED_MS = 20_000;
+
 // The runner was interrupted, or is gone.
 process.stdin.resume().once('end', () => process.exit(1));
 
@@ -74,5 +77,8 @@ async function play() {
   });
   const doubled = [...outcome.doubled, ...conflicts(net)];
   const verdict = verdictOf({ ...outcome, doubled });
+  const isNamed = target.looks.some(({ sick }) => sick.includes(`${target.victims[0]?.split(' ')[0]}: mute`));
+  if (row.name === 'no-answers-follower' && row.forMs >= MUTE_NAMED_MS && !isNamed)
+    return { verdict: 'failed', problem: 'no status has named the mute follower', cost: outcome.costs[0], doubled };
   return { verdict: verdict === 'passed' && row.mayMiss ? 'exempt' : verdict, cost: outcome.costs[0], doubled };
 }

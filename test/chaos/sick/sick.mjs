@@ -10,7 +10,7 @@
 //   --jobs N           rows at a time
 //   --release COMMIT   runs this release of Quorumsign, and not the checkout's build
 //   --report FILE      gets the table, as Markdown
-//   --known-failures   the rows of known-failures.mjs must show their faults
+//   --known-failures   the rows of known-failures.mjs may show their faults
 //   --keep             keeps the logs of the rows that pass too
 
 import { writeFileSync } from 'node:fs';

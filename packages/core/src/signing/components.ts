@@ -226,6 +226,7 @@ export function createComponents(
     options,
     view,
     vitals,
+    outbox,
     chains,
     nowMs,
     isConnected,

@@ -92,6 +92,7 @@ export class PeerFrames {
       if (!fence.take(connection, frame)) return;
       if (frame.pulse !== undefined) components.vitals.heard(member.name, frame.pulse);
       components.doubt.heard(member.name, ((frame.features ?? 0) & PROBES) !== 0);
+      if (frame.shareReplies.length > 0) components.checkup.rollCall.answered(member.name);
       const answersBefore = requests.answered;
       for (const reply of frame.shareReplies) coordinator.sessions.shareReplied(member, reply);
       for (const copy of frame.shareCopies?.copies ?? []) copies.received(member, copy);

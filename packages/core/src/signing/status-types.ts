@@ -4,8 +4,8 @@ import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Role } from 'raft-ts';
 import type { StorePosition } from '../gen/cosigner/cosigner.js';
 
-/** Why a member would hold votes up, and for how long. `silent`: as leader, it had nothing signed. */
-export type Ailment = { readonly cause: 'disk' | 'cpu' | 'link' | 'silent'; readonly delayMs: number };
+/** Why a member would hold votes up, and for how long. `silent`: it led, and had nothing signed. `mute`: `roll-call.ts`. */
+export type Ailment = { readonly cause: 'disk' | 'cpu' | 'link' | 'silent' | 'mute'; readonly delayMs: number };
 
 export interface SickMember extends Ailment {
   readonly name: string;

@@ -2,7 +2,7 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ClusterView } from '../../src/signing/cluster/cluster-view.js';
-import { CoreCluster } from '../core-cluster.js';
+import { CHAIN, CoreCluster } from '../core-cluster.js';
 
 const HANGS_MS = 1e9;
 
@@ -171,4 +171,52 @@ it('a request that is given up names a sick member, without a look at the other 
   const outcome = cluster.ask(leader, cluster.vote({ height: 9n }));
   expect(outcome).toMatchObject({ kind: 'gave-up', reason: expect.stringContaining(`${first} is sick (disk)`) });
   expect(scans).not.toHaveBeenCalled();
+});
+
+const withoutAnswers = (name: string) => (from: string, _to: string, frame: object) =>
+  from === name && Object.assign(frame, { shareRequests: [], shareReplies: [], forwardReplies: [] });
+
+it.each(['first', 'second'] as const)('a mute follower is named until it answers, at no cost: %s', async (which) => {
+  const { cluster, leader, blocks, status, [which]: mute } = await voting();
+  cluster.tamper = withoutAnswers(mute);
+  expect(blocks(leader, 28)).toBe('.'.repeat(28));
+  expect(status(leader).sick).toMatchObject([{ name: mute, cause: 'mute', lasting: true, needed: false }]);
+  expect(status(leader).signers?.healthy).not.toContain(mute);
+  cluster.tamper = undefined;
+  expect(blocks(leader, 15)).toBe('.'.repeat(15));
+  for (const name of cluster.names) expect(status(name).sick).toEqual([]);
+});
+
+it.each<[string, (cluster: CoreCluster, follower: string, leader: string) => void]>([
+  ['is far', (cluster) => Object.assign(cluster, { apartMs: 200 })],
+  ['has a disk that hangs', (cluster, follower) => cluster.slowDisks.set(follower, HANGS_MS)],
+  ['refuses all', (cluster, follower) => cluster.input(follower, (core) => core.closeEpoch('00', () => {}))],
+  ['lacks the chain', (cluster, follower) => cluster.input(follower, (core) => core.removeChain(CHAIN))],
+  [
+    'has not read its frames',
+    (cluster, follower) => {
+      cluster.isFull = (_from, to) => to === follower;
+    },
+  ],
+  [
+    'gets no request from its leader',
+    (cluster, _, leader) => Object.assign(cluster, { tamper: withoutAnswers(leader) }),
+  ],
+])('a follower is not called mute if it %s', async (_, strike) => {
+  const { cluster, leader, second, status } = await voting();
+  strike(cluster, second, leader);
+  for (let seconds = 0; seconds < 30; seconds++) {
+    cluster.run(1000);
+    expect(cluster.names.flatMap((name) => status(name).sick?.map(({ cause }) => cause))).not.toContain('mute');
+  }
+});
+
+it('a mute follower is no stand-in for a slow leader', async () => {
+  const { cluster, leader, second, blocks, status } = await voting();
+  cluster.tamper = withoutAnswers(second);
+  blocks(leader, 18);
+  cluster.slowDisks.set(leader, 700);
+  blocks(leader, 4);
+  expect(cluster.member(leader).passed).toEqual([]);
+  expect(status(second).role).toBe('follower');
 });

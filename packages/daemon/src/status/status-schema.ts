@@ -53,7 +53,7 @@ const peer = z.object({
 
 const sick = z.object({
   name: text,
-  /** `disk`, `cpu`, `link` or `silent`. */
+  /** `disk`, `cpu`, `link`, `silent` or `mute`. */
   cause: text,
   delayMs: z.number(),
   /** It has shown for 10 s or more. */

@@ -41,6 +41,7 @@ const AILMENTS: ReadonlyMap<string, string> = new Map([
   ['cpu', 'it waits for the CPU for'],
   ['link', 'a round trip to the other cosigners takes'],
   ['silent', 'as leader, it had nothing signed for'],
+  ['mute', 'it has answered no request for a share for'],
 ]);
 
 export function ailmentWords({ cause, delayMs }: { readonly cause: string; readonly delayMs: number }): string {

@@ -41,6 +41,8 @@ export interface Circumstances {
   readonly isLoaded: boolean;
   /** The leader, if requests have waited too long for any signature. */
   readonly silent?: { readonly name: string; readonly delayMs: number } | undefined;
+  /** By follower that answers no request: for how long. */
+  readonly muteMs?: ReadonlyMap<string, number>;
 }
 
 export class Ailments {
@@ -91,7 +93,7 @@ export class Ailments {
     this.#verdicts.delete(member);
   }
 
-  judge({ slowMs, isLoaded, silent, unheardMs = 0, scatteredMs = 0 }: Circumstances): void {
+  judge({ slowMs, isLoaded, silent, muteMs, unheardMs = 0, scatteredMs = 0 }: Circumstances): void {
     const limitMs = OVERDUE_FACTOR * slowMs;
     const stallMs = unheardMs >= limitMs ? limitMs : scatteredMs;
     this.#overdueMs = stallMs >= slowMs && !isLoaded ? stallMs : undefined;
@@ -101,6 +103,7 @@ export class Ailments {
       const measured = delays && symptomOf(delays);
       const symptoms: Ailment[] = measured === undefined || (isLoaded && measured.cause === 'cpu') ? [] : [measured];
       if (silent?.name === name) symptoms.push({ cause: 'silent', delayMs: Math.round(silent.delayMs) });
+      if (muteMs?.has(name)) symptoms.push({ cause: 'mute', delayMs: muteMs.get(name) ?? 0 });
       const ailment = symptoms.find((symptom) => this.#isSick(name, symptom, slowMs));
       if (ailment !== undefined)
         this.#verdicts.set(name, { ailment, sinceMs: this.#verdicts.get(name)?.sinceMs ?? nowMs, seenMs: nowMs });
@@ -121,7 +124,7 @@ export class Ailments {
 
   #within(limitMs: number, except: string, read: (delays: Delays) => number): string[] {
     return this.#deps.options.members.flatMap(({ name }) => {
-      const delays = name === except ? undefined : this.#deps.delays(name);
+      const delays = name === except || this.of(name)?.cause === 'mute' ? undefined : this.#deps.delays(name);
       return delays?.linkMs !== undefined && read(delays) <= limitMs ? name : [];
     });
   }

@@ -8,6 +8,7 @@ import type { CoreOptions } from '../types.js';
 import type { Circumstances } from './ailments.js';
 import { BlockTimes } from './block-times.js';
 import type { ClusterView } from './cluster-view.js';
+import { RollCall, type RollCallDeps } from './roll-call.js';
 import type { Vitals } from './vitals.js';
 
 /** Less than a heartbeat, so that none is skipped. */
@@ -22,12 +23,11 @@ const SILENT_DEADLINES_MAX = 0.8;
 const LOAD_WINDOW_MS = 5000;
 const LOADED_SIGNATURES = 250;
 
-export interface CheckupDeps {
-  readonly options: Pick<CoreOptions, 'members' | 'electionMs' | 'deadlineMs'>;
+export interface CheckupDeps extends RollCallDeps {
+  readonly options: Pick<CoreOptions, 'name' | 'threshold' | 'members' | 'electionMs' | 'deadlineMs'>;
   readonly view: Pick<ClusterView, 'judge'>;
   readonly vitals: Vitals;
   readonly chains: ReadonlyMap<string, unknown>;
-  nowMs(): number;
   isConnected(peer: string): boolean;
   leader(): string | undefined;
   /** How many signatures the log has brought, and how many requests were answered here. */
@@ -42,6 +42,7 @@ export interface CheckupDeps {
 }
 
 export class Checkup {
+  readonly rollCall: RollCall;
   readonly #deps: CheckupDeps;
   readonly #look: Periodic;
   readonly #loadWindow: Periodic;
@@ -52,6 +53,7 @@ export class Checkup {
 
   constructor(deps: CheckupDeps) {
     this.#deps = deps;
+    this.rollCall = new RollCall(deps);
     this.#look = new Periodic(LOOK_MS, deps.nowMs());
     this.#loadWindow = new Periodic(LOAD_WINDOW_MS, deps.nowMs());
   }
@@ -68,7 +70,9 @@ export class Checkup {
     const names = options.members.map(({ name }) => name);
     const withholds = this.#deps.withholds();
     const slowMs = this.#blockTimes.slowMs(nowMs);
-    vitals.beat({ peers: names.filter(isConnected), withholds, slowMs, nodeWaitsMs: this.#deps.nodeWaitsMs() });
+    const peers = names.filter(isConnected);
+    const muteMs = this.rollCall.tick(this.#deps.leader() === options.name ? peers : [], nowMs);
+    vitals.beat({ peers, withholds, slowMs, nodeWaitsMs: this.#deps.nodeWaitsMs() });
     // Members judge a racing node differently, and it must not get a more lenient leader by waiting.
     const leader = names.find((name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds);
     const { unheardMs, scatteredMs } = vitals;
@@ -76,6 +80,7 @@ export class Checkup {
       slowMs,
       unheardMs,
       scatteredMs,
+      muteMs,
       isLoaded: this.#isLoaded(nowMs),
       silent: this.#silent(leader, slowMs),
     });

@@ -45,6 +45,8 @@ interface Link {
   offsetMs?: number | undefined;
   /** Since when worried pulses have had no quick echo, by the clock that leaves out stalls. */
   awaitedMs?: number | undefined;
+  /** When the last pulse left that the peer has echoed. */
+  echoedMs?: number;
 }
 
 export class Vitals {
@@ -123,8 +125,14 @@ export class Vitals {
     const tookMs = Math.max(0, (nowMs - pulse.echoMs) | 0);
     link.roundTripMs = tookMs;
     link.roundTrips.add(tookMs, nowMs);
+    link.echoedMs = nowMs - tookMs;
     if (2 * pulse.latestMs < tookMs) this.#anyLink.add(tookMs, nowMs);
     if (tookMs < this.#slowMs) link.awaitedMs = undefined;
+  }
+
+  /** Whether a peer has read a frame of that time. Frames are read in order, so a later echo shows it. */
+  hasRead(peer: string, sentMs: number): boolean {
+    return (this.#links.get(peer)?.echoedMs ?? sentMs) > sentMs;
   }
 
   /** For how long fewer than t − 1 peers have echoed quickly. The meters learn of a lost packet only afterwards. */

@@ -9,6 +9,7 @@
 
 import { Refusal, type ShareReply } from '../../gen/cosigner/cosigner.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
+import { ROLL_CALL_SESSION } from '../cluster/roll-call.js';
 import { lazily } from '../lazily.js';
 import type { CoreDeps, CoreMember, CoreOptions, RefusalCode } from '../types.js';
 import { verifiedAggregate } from './aggregate.js';
@@ -77,6 +78,7 @@ export class Sessions {
 
   /** A share arrived, or its refusal. */
   shareReplied(member: CoreMember, reply: ShareReply): void {
+    if (reply.session === ROLL_CALL_SESSION) return;
     this.#owing.delete(member.name);
     const task = this.#taskOfSession.get(reply.session);
     const session = task?.sessions.get(reply.session);

@@ -1,6 +1,7 @@
 /** Checks whether enough cosigners are there, and whether they agree on their chains. */
 
 import { missingEntries } from '../../status/bad-entries.js';
+import type { StatusJson } from '../../status/status-schema.js';
 import { ageInWords, ailmentWords } from '../../status/words.js';
 import { eachChain, type Found, type RunningCheck } from '../check.js';
 import type { RunningFacts } from './facts.js';
@@ -34,7 +35,7 @@ export const CANNOT_SIGN: RunningCheck = {
 
 export const COSIGNER_CHECKS: readonly RunningCheck[] = [
   {
-    /** A cosigner's `disk`, `cpu` or `link` is too slow, or it is `silent`: docs/failures.md#a-sick-cosigner */
+    /** A cosigner's `disk`, `cpu` or `link` is too slow, or it is `silent` or `mute`: docs/failures.md#a-sick-cosigner */
     code: 'cosigner-sick',
     severity: 'warning',
     hides: ['not-ready'],
@@ -177,7 +178,7 @@ function noSpare({ own, others, memory, nowMs }: RunningFacts): Found[] {
     reached.some((peer) => peer.name === name && peer.connected && !peer.fenced) &&
     others.find((other) => other.name === name)?.status?.ready !== false &&
     // It may not know itself that its shares never arrive.
-    !own.sick?.some((sick) => sick.name === name && sick.lasting && sick.cause === 'silent');
+    !lastingSick({ own, others }).some((sick) => sick.name === name && ['silent', 'mute'].includes(sick.cause));
   const away = own.peers.flatMap(({ name }) => (isHere(name) ? [] : name));
   if (nowMs - (memory.noSpare?.lastMs ?? 0) >= SPARE_MS_MIN) memory.noSpare = undefined;
   if (own.epoch === 0 || away.length === 0 || 1 + own.peers.length - away.length > own.threshold) return [];
@@ -192,17 +193,24 @@ function noSpare({ own, others, memory, nowMs }: RunningFacts): Found[] {
   ];
 }
 
-function sickMembers({ own }: RunningFacts): Found[] {
-  return (own.sick ?? [])
-    .filter(({ lasting }) => lasting)
-    .map((sick) => ({
-      subject: sick.name,
-      reason: sick.cause,
-      cause: `${sick.name} is sick: ${ailmentWords(sick)}`,
-      detail: sick.needed ? 'Too few others can sign, so votes wait for it' : 'The others sign without it',
-      next: `${CURES[sick.cause] ?? 'Read its log'}. Stop no other cosigner meanwhile`,
-      ...(sick.name === own.cosigner && sick.cause !== 'link' ? {} : { hides: [] }),
-    }));
+/** Only the leader asks for shares, so the others take its word that a member is mute. */
+function lastingSick({ own, others }: Pick<RunningFacts, 'own' | 'others'>): NonNullable<StatusJson['sick']> {
+  const told = others.flatMap(({ status }) => status?.sick ?? []).filter(({ cause }) => cause === 'mute');
+  const all = [...(own.sick ?? []), ...told].filter(({ lasting }) => lasting);
+  return [own.cosigner, ...own.peers.map(({ name }) => name)].flatMap(
+    (member) => all.find(({ name }) => name === member) ?? [],
+  );
+}
+
+function sickMembers({ own, others }: RunningFacts): Found[] {
+  return lastingSick({ own, others }).map((sick) => ({
+    subject: sick.name,
+    reason: sick.cause,
+    cause: `${sick.name} is sick: ${ailmentWords(sick)}`,
+    detail: sick.needed ? 'Too few others can sign, so votes wait for it' : 'The others sign without it',
+    next: `${CURES[sick.cause] ?? 'Read its log'}. Stop no other cosigner meanwhile`,
+    ...(sick.name === own.cosigner && sick.cause !== 'link' ? {} : { hides: [] }),
+  }));
 }
 
 function entriesDiffer({ own, others }: RunningFacts): Found[] {
