@@ -112,6 +112,8 @@ export class CoreCluster {
   isFull: ((from: string, to: string, frame: Frame) => boolean) | undefined;
   /** Disks that take this much longer, ms. */
   readonly slowDisks = new Map<string, number>();
+  /** These use all the time that passes for work of their own. */
+  readonly working = new Set<string>();
   /** A round trip between two members takes this much longer, ms. */
   apartMs = 0;
   /** What each signs of raw bytes, from its next start on. */
@@ -269,6 +271,7 @@ export class CoreCluster {
           randomBytes: (length) => this.bytes(length),
           randomInteger: (bound) => this.random(bound),
           monotonicMs: () => this.nowMs,
+          workedMs: () => (this.working.has(name) ? this.nowMs : 0),
           wallMs: () => this.wallMs,
           emit,
         },

@@ -96,7 +96,7 @@ export function createComponents(
     delays: (member) => vitals.of(member),
   });
   const outbox = new Outbox(hexToBytes(options.epoch.name));
-  const vitals: Vitals = new Vitals({ options, outbox, nowMs });
+  const vitals: Vitals = new Vitals({ options, outbox, nowMs, workedMs: deps.workedMs });
   const common = { options, deps, self, own, outbox, resets, view, chains, chain, isConnection };
 
   const signer: Signer = new Signer(

@@ -130,6 +130,8 @@ export interface CoreDeps {
   randomInteger(bound: number): number;
   /** Never goes back. */
   monotonicMs(): number;
+  /** The CPU time that this thread has used. Without it, work takes no time. */
+  workedMs?(): number;
   /** Wall clock, for the time stored beside a mark. */
   wallMs(): number;
   /** Takes what the core wants done. The driver performs it when the step is over. */

@@ -32,10 +32,34 @@ it('a verdict outlasts a delay that hovers at the limit', () => {
 it.each([
   [true, []],
   [false, ['b']],
-])('a leader that lacks CPU time stays only if its work explains that: %s', (loaded, moves) => {
-  const { run, to } = oneView({ loaded, delays: { a: { cpuMs: 400, linkMs: 500 } } });
+])('a leader that lacks CPU time stays only if its work explains that: %s', (isBusy, moves) => {
+  const { run, to } = oneView({ delays: { a: { cpuMs: 400, linkMs: 500, isBusy } } });
   run(300);
   expect(to).toEqual(moves);
+});
+
+it.each([
+  ['nobody', true],
+  ['a', false],
+  ['b', false],
+])('overdue echoes send a node away only while no member is busy: %s', (name, isOutOfReach) => {
+  const { view } = oneView({ delays: { [name]: { isBusy: true } } });
+  view.judge({ slowMs: 200, unheardMs: 600 });
+  expect(view.isOutOfReach('x')).toBe(isOutOfReach);
+});
+
+it.each([
+  [0.04, false],
+  [0.3, true],
+])('a cosigner that works for %f of the time is busy, until its meters have forgotten that: %s', (part, isBusy) => {
+  let nowMs = 0;
+  const workedMs = () => part * Math.min(nowMs, 2000);
+  const vitals = new Vitals({ options: { name: 'a', threshold: 2, tickMs: 10 }, nowMs: () => nowMs, workedMs });
+  const isBusyAt = (untilMs: number) => {
+    for (; nowMs < untilMs; nowMs += 100) vitals.beat({ peers: [], withholds: false, nodeWaitsMs: 0, slowMs: 150 });
+    return vitals.of('a')?.isBusy;
+  };
+  expect([600, 6900, 7200].map(isBusyAt)).toEqual([isBusy, isBusy, false]);
 });
 
 it('a sick member is needed if one chain has too few others', () => {

@@ -10,7 +10,6 @@ export function oneView(given = {}) {
     leader: 'a',
     busy: false,
     lags: false,
-    loaded: false,
     away: '',
     joining: '',
     slow: '',
@@ -68,7 +67,7 @@ export function oneView(given = {}) {
     for (let ms = 0; ms < forMs; ms += 100) {
       state.nowMs += 100;
       each();
-      view.judge({ slowMs: 200, isLoaded: state.loaded });
+      view.judge({ slowMs: 200 });
       policy.tick();
     }
   };

@@ -220,3 +220,32 @@ it('a mute follower is no stand-in for a slow leader', async () => {
   expect(cluster.member(leader).passed).toEqual([]);
   expect(status(second).role).toBe('follower');
 });
+
+it.each([
+  ['gets no CPU time steps aside', false],
+  ['is behind with its own work stays, however few votes that signs', true],
+])('a leader that %s', async (_, isWorking) => {
+  const { cluster, leader, status } = await voting();
+  if (isWorking) cluster.working.add(leader);
+  const member = cluster.member(leader);
+  const { run } = member;
+  for (let stall = 0; stall < 20; stall++) {
+    const unread: Parameters<typeof run>[0][] = [];
+    member.run = (input) => void unread.push(input);
+    cluster.run(230);
+    member.run = run;
+    for (const input of unread) run(input);
+    cluster.run(10);
+  }
+  const sick = isWorking ? [] : [{ name: leader, cause: 'cpu' }];
+  for (const name of cluster.names) expect(status(name).sick).toMatchObject(sick);
+  expect([status(leader).role === 'leader', member.passed.length === 0]).toEqual([isWorking, isWorking]);
+});
+
+it('work excuses no slow disk', async () => {
+  const { cluster, leader, blocks, status } = await voting();
+  cluster.working.add(leader);
+  cluster.slowDisks.set(leader, 700);
+  blocks(leader, 3);
+  expect(status(leader)).toMatchObject({ role: 'follower', sick: [{ name: leader, cause: 'disk' }] });
+});

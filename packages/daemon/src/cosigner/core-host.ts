@@ -276,6 +276,10 @@ function createCore(
       randomBytes: (length) => randomBytes(length),
       randomInteger: (bound) => (bound <= 1 ? 0 : randomInt(bound)),
       monotonicMs: () => performance.now(),
+      workedMs: () => {
+        const { user, system } = process.threadCpuUsage();
+        return (user + system) / 1000;
+      },
       wallMs: () => Date.now(),
       emit,
     },

@@ -171,6 +171,8 @@ export interface Pulse {
   isWorried: boolean;
   /** It leads, and keeps the request of a racing node waiting on purpose. */
   withholds: boolean;
+  /** Its own work explains its waits for the CPU. Release 0.4.0 never says so. */
+  isBusy: boolean;
 }
 
 export interface PauseNotes {
@@ -1490,6 +1492,7 @@ function createBasePulse(): Pulse {
     latestMs: 0,
     isWorried: false,
     withholds: false,
+    isBusy: false,
   };
 }
 
@@ -1518,6 +1521,9 @@ export const Pulse: MessageFns<Pulse> = {
     }
     if (message.withholds !== false) {
       writer.uint32(64).bool(message.withholds);
+    }
+    if (message.isBusy !== false) {
+      writer.uint32(72).bool(message.isBusy);
     }
     return writer;
   },
@@ -1597,6 +1603,14 @@ export const Pulse: MessageFns<Pulse> = {
             }
 
             message.withholds = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.isBusy = reader.bool();
             continue;
           }
         }

@@ -3,6 +3,7 @@
  *
  * A member is sick if its delay is too long for the chains, and t others are known to be much quicker.
  * So a cluster that is slow everywhere has no sick member, and neither has a view that lacks members.
+ * A wait behind a member's own work is no sickness, because that work would move with its lead and its nodes.
  */
 
 import type { Ailment, SickMember } from '../status-types.js';
@@ -37,8 +38,6 @@ export interface Circumstances {
   readonly unheardMs?: number;
   /** The delay that its links have shown by turns. */
   readonly scatteredMs?: number;
-  /** The cluster signs so much that any leader would lack CPU time. */
-  readonly isLoaded: boolean;
   /** The leader, if requests have waited too long for any signature. */
   readonly silent?: { readonly name: string; readonly delayMs: number } | undefined;
   /** By follower that answers no request: for how long. */
@@ -93,15 +92,17 @@ export class Ailments {
     this.#verdicts.delete(member);
   }
 
-  judge({ slowMs, isLoaded, silent, muteMs, unheardMs = 0, scatteredMs = 0 }: Circumstances): void {
+  judge({ slowMs, silent, muteMs, unheardMs = 0, scatteredMs = 0 }: Circumstances): void {
     const limitMs = OVERDUE_FACTOR * slowMs;
     const stallMs = unheardMs >= limitMs ? limitMs : scatteredMs;
-    this.#overdueMs = stallMs >= slowMs && !isLoaded ? stallMs : undefined;
+    const { members } = this.#deps.options;
+    // Work at either end holds up an echo, and the last pulses do not show that yet.
+    const isAnyBusy = members.some(({ name }) => this.#deps.delays(name)?.isBusy);
+    this.#overdueMs = stallMs >= slowMs && !isAnyBusy ? stallMs : undefined;
     const nowMs = this.#deps.nowMs();
-    for (const { name } of this.#deps.options.members) {
+    for (const { name } of members) {
       const delays = this.#deps.delays(name);
-      const measured = delays && symptomOf(delays);
-      const symptoms: Ailment[] = measured === undefined || (isLoaded && measured.cause === 'cpu') ? [] : [measured];
+      const symptoms = delays === undefined ? [] : symptomsOf(delays);
       if (silent?.name === name) symptoms.push({ cause: 'silent', delayMs: Math.round(silent.delayMs) });
       if (muteMs?.has(name)) symptoms.push({ cause: 'mute', delayMs: muteMs.get(name) ?? 0 });
       const ailment = symptoms.find((symptom) => this.#isSick(name, symptom, slowMs));
@@ -139,7 +140,8 @@ function worstMs(delays: Delays): number {
 }
 
 /** A process that lacks CPU time also sees its writes and its round trips end late. */
-function symptomOf(delays: Delays): Ailment {
+function symptomsOf(delays: Delays): Ailment[] {
   const delayMs = longestMs(delays);
-  return { cause: 3 * delays.cpuMs >= delayMs ? 'cpu' : delays.diskMs === delayMs ? 'disk' : 'link', delayMs };
+  if (3 * delays.cpuMs >= delayMs) return delays.isBusy ? [] : [{ cause: 'cpu', delayMs }];
+  return [{ cause: delays.diskMs === delayMs ? 'disk' : 'link', delayMs }];
 }

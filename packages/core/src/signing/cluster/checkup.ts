@@ -19,9 +19,6 @@ const PROBE_MS = 5000;
 const SILENT_FACTOR = 6;
 /** The rest of a request's time is for the election and the signature. */
 const SILENT_DEADLINES_MAX = 0.8;
-/** With 50 signatures a second, a lack of CPU time may come from the work itself. */
-const LOAD_WINDOW_MS = 5000;
-const LOADED_SIGNATURES = 250;
 
 export interface CheckupDeps extends RollCallDeps {
   readonly options: Pick<CoreOptions, 'name' | 'threshold' | 'members' | 'electionMs' | 'deadlineMs'>;
@@ -45,17 +42,13 @@ export class Checkup {
   readonly rollCall: RollCall;
   readonly #deps: CheckupDeps;
   readonly #look: Periodic;
-  readonly #loadWindow: Periodic;
   readonly #blockTimes = new BlockTimes();
-  /** The number of signatures when the last window began, and when this one did. */
-  #counted: readonly [number, number] | undefined;
   #waiting: { readonly leader: string; readonly done: number; readonly sinceMs: number } | undefined;
 
   constructor(deps: CheckupDeps) {
     this.#deps = deps;
     this.rollCall = new RollCall(deps);
     this.#look = new Periodic(LOOK_MS, deps.nowMs());
-    this.#loadWindow = new Periodic(LOAD_WINDOW_MS, deps.nowMs());
   }
 
   /** A node of any member has asked. */
@@ -76,22 +69,7 @@ export class Checkup {
     // Members judge a racing node differently, and it must not get a more lenient leader by waiting.
     const leader = names.find((name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds);
     const { unheardMs, scatteredMs } = vitals;
-    view.judge({
-      slowMs,
-      unheardMs,
-      scatteredMs,
-      muteMs,
-      isLoaded: this.#isLoaded(nowMs),
-      silent: this.#silent(leader, slowMs),
-    });
-  }
-
-  #isLoaded(nowMs: number): boolean {
-    const { signatures } = this.#deps.progress();
-    this.#counted ??= [signatures, signatures];
-    if (this.#loadWindow.isDue(nowMs)) this.#counted = [this.#counted[1], signatures];
-    const [last, current] = this.#counted;
-    return Math.max(current - last, signatures - current) >= LOADED_SIGNATURES;
+    view.judge({ slowMs, unheardMs, scatteredMs, muteMs, silent: this.#silent(leader, slowMs) });
   }
 
   #silent(leader: string | undefined, slowMs: number): Circumstances['silent'] {

@@ -6,7 +6,7 @@
  * a row. Waits that overlap count once.
  */
 
-const WINDOW_MS = 5000;
+export const WINDOW_MS = 5000;
 /** Waits count when they have filled this much time together. A chain of 1 s blocks is about to lose one then. */
 const FILLED_MS = 600;
 /** So one wait that is over is never enough. */

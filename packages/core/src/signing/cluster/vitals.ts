@@ -8,7 +8,7 @@ import { QUIET_MS_MAX } from '../ticker.js';
 import type { CoreOptions } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
 import { SLOW_MS_MIN } from './block-times.js';
-import { DelayMeter } from './delay-meter.js';
+import { DelayMeter, WINDOW_MS } from './delay-meter.js';
 
 /** While all is well, a pulse waits for a frame that leaves anyway, such as the next heartbeat. */
 const PULSE_MS = 180;
@@ -17,13 +17,18 @@ const CALM_PULSE_MS = 550;
 const STALE_MS = 2500;
 /** A timer may be this late. */
 const ORDINARY_MS = 40;
+/** Another member must be four times quicker to replace this one. With this much work to take over, none would be. */
+const BUSY_PART = 1 / 4;
+/** Shorter than the waits that make a verdict. */
+const BUSY_LOOK_MS = 500;
 
-export type Delays = Pick<Pulse, 'diskMs' | 'cpuMs' | 'linkMs' | 'latestMs'>;
+export type Delays = Pick<Pulse, 'diskMs' | 'cpuMs' | 'linkMs' | 'latestMs' | 'isBusy'>;
 
 export interface VitalsDeps {
   readonly options: Pick<CoreOptions, 'name' | 'threshold' | 'tickMs'>;
   readonly outbox: Pick<Outbox, 'urgentFrame' | 'leavesNow'>;
   nowMs(): number;
+  readonly workedMs?: (() => number) | undefined;
 }
 
 export interface Beat {
@@ -59,12 +64,14 @@ export class Vitals {
   /** The round trips of all links together, but for those that a peer's own delay explains. */
   readonly #anyLink = new DelayMeter();
   readonly #writes: { readonly ticket: bigint; readonly awakeMs: number }[] = [];
-  #own: Delays = { diskMs: 0, cpuMs: 0, linkMs: undefined, latestMs: 0 };
+  #own: Delays = { diskMs: 0, cpuMs: 0, linkMs: undefined, latestMs: 0, isBusy: false };
   /** As of the last beat. */
   #slowMs: number = SLOW_MS_MIN;
   #ranMs: number;
   #stalledMs = 0;
   #syncedMs: number;
+  #work: { readonly atMs: number; readonly workedMs: number } | undefined;
+  #busyUntilMs = 0;
 
   constructor(deps: VitalsDeps) {
     this.#deps = deps;
@@ -207,7 +214,19 @@ export class Vitals {
       cpuMs: whole(this.#cpu.delayMs(nowMs)),
       linkMs: linkMs && whole(linkMs),
       latestMs: whole(latestMs),
+      isBusy: this.#isBusy(nowMs),
     };
+  }
+
+  /** It stays so for as long as the meters remember the waits that the work has caused. */
+  #isBusy(nowMs: number): boolean {
+    const last = this.#work;
+    if (last === undefined || nowMs - last.atMs >= BUSY_LOOK_MS) {
+      const workedMs = this.#deps.workedMs?.() ?? 0;
+      if (last && workedMs - last.workedMs >= BUSY_PART * (nowMs - last.atMs)) this.#busyUntilMs = nowMs + WINDOW_MS;
+      this.#work = { atMs: nowMs, workedMs };
+    }
+    return nowMs < this.#busyUntilMs;
   }
 
   /** How long the shares of the t − 1 quickest peers would take. So one bad link blames neither end. */
