@@ -29,6 +29,7 @@ import type {
 import { Ceremony } from './ceremony/ceremony.js';
 import { aboutChange, decodeCeremony, encodeCeremony, epochOfFrame, isCeremony } from './ceremony/ceremony-frames.js';
 import type { SealedSeeds } from './ceremony/deals.js';
+import { SlicePace } from './ceremony/sliced.js';
 import { ChainPolicies } from './chain-policies.js';
 import { CurrentCore } from './current-core.js';
 import { EpochChains } from './epoch-chains.js';
@@ -58,6 +59,7 @@ export class EpochedCore {
   readonly #current: CurrentCore;
   readonly #chains: EpochChains;
   readonly #refusals = new Refusals();
+  readonly #pace: SlicePace = new SlicePace(() => this.#deps.monotonicMs());
   #parties = '';
   #isSliceAsked = false;
   #endsUnderWay = 0;
@@ -235,8 +237,14 @@ export class EpochedCore {
   /** Time until `tick` must be called if there is no other input before, ms. */
   get quietMs(): number {
     const coreMs = this.#core?.quietMs;
-    if (coreMs === undefined) return this.#ceremony.quietMs;
-    return this.#ceremony.named === undefined ? coreMs : Math.min(coreMs, this.#ceremony.quietMs);
+    if (coreMs !== undefined && this.#ceremony.named === undefined) return coreMs;
+    return Math.min(coreMs ?? Number.POSITIVE_INFINITY, this.#ceremony.quietMs, this.#sliceLeftMs());
+  }
+
+  /** Time until a slice of the ceremony's curve work is to be asked for, ms. */
+  #sliceLeftMs(): number {
+    if (this.#isSliceAsked || !this.#ceremony.hasWork) return Number.POSITIVE_INFINITY;
+    return this.#pace.leftMs(this.#core?.isSigning === true);
   }
 
   /** What this cosigner says of its store in a hello (`store-seats.ts`). */
@@ -304,13 +312,14 @@ export class EpochedCore {
     this.#core?.compute();
     if (!this.#isSliceAsked) return;
     this.#isSliceAsked = false;
-    this.#ceremony.work();
+    // A vote may have come since.
+    if (this.#sliceLeftMs() === 0) this.#pace.run(this.#ceremony.named?.id ?? '', () => this.#ceremony.work());
   }
 
   /** Call after each input, when its effects are under way. */
   advance({ any, away }: Sent): void {
     this.#core?.advance({ any, away: away.filter((peer) => this.#current.isMember(peer)) });
-    if (this.#isSliceAsked || !this.#ceremony.hasWork) return;
+    if (this.#sliceLeftMs() > 0) return;
     this.#isSliceAsked = true;
     this.#deps.emit({ kind: 'compute' });
   }

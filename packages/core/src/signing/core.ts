@@ -381,6 +381,11 @@ export class CosignerCore {
     return problem;
   }
 
+  /** Whether a request or a share is under way here. */
+  get isSigning(): boolean {
+    return !this.#components.requests.isEmpty() || this.#components.signer.answers.isBusy;
+  }
+
   /** The leader, as far as this cosigner knows. */
   get leader(): string | undefined {
     return this.#components.log.leader;

@@ -2,7 +2,9 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { hashes } from '../../../home/src/hashes.js';
 import { aboutChange, encodeCeremony } from '../../src/epochs/ceremony/ceremony-frames.js';
 import { makeDeals } from '../../src/epochs/ceremony/deals.js';
+import { SlicePace } from '../../src/epochs/ceremony/sliced.js';
 import { nameChange } from '../../src/epochs/planning/epoch-change.js';
+import { CosignerCore } from '../../src/signing/core.js';
 import { EpochCluster, frost } from './epoch-cluster.js';
 import { whole } from './slices.js';
 
@@ -68,6 +70,18 @@ it('a deal that is false in its last key is refused, and the right one counts la
   expect(cluster.epochs()).toEqual([2, 2, 2]);
 });
 
+it('a change yields for 20 s, and the next one yields again', () => {
+  let nowMs = 0;
+  const pace = new SlicePace(() => nowMs);
+  const waitAfterSlice = (change: string, atMs: number) => {
+    nowMs = atMs;
+    pace.run(change, () => {});
+    return pace.leftMs(true);
+  };
+  expect([1000, 20_000, 21_000].map((atMs) => waitAfterSlice('one', atMs))).toEqual([10, 10, 0]);
+  expect(waitAfterSlice('two', 22_000)).toBe(10);
+});
+
 const SEVEN = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 
 it('new shares for 5 of 7 with addresses as Kubernetes gives them: the next epoch begins', () => {
@@ -80,4 +94,52 @@ it('new shares for 5 of 7 with addresses as Kubernetes gives them: the next epoc
   cluster.run(3000);
   expect(SEVEN.map((name) => cluster.vote(name, 2n))).toContain('signed');
   expect(cluster.epochs()).toEqual(SEVEN.map(() => 2));
+});
+
+/** A refresh of 20 keys. @returns when each piece of curve work began at `c`, which is no dealer */
+function refreshing(sliceMs: number): { cluster: EpochCluster; slicesMs: number[] } {
+  const cluster = withChains(20);
+  cluster.run(1000);
+  cluster.lead('c');
+  const slicesMs: number[] = [];
+  const check = frost.checkResharingDeal.bind(frost);
+  vi.spyOn(frost, 'checkResharingDeal').mockImplementation((plan, dealer, member, deal) => {
+    if (member === 3) {
+      slicesMs.push(cluster.nowMs);
+      cluster.nowMs += sliceMs;
+    }
+    return check(plan, dealer, member, deal);
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  cluster.authorise(cluster.change(ABC, 2, ['a', 'b']), ABC);
+  // Each deal's first key is verified when it comes.
+  cluster.until(() => slicesMs.length === 4);
+  slicesMs.length = 0;
+  return { cluster, slicesMs };
+}
+
+it('a vote goes before the curve work of a refresh', () => {
+  const { cluster, slicesMs } = refreshing(0);
+  const answer = cluster.ask('c', 1n);
+  cluster.until(() => answer() !== undefined);
+  expect([answer()?.kind, slicesMs]).toEqual(['signed', []]);
+  cluster.until(() => cluster.epochs().every((epoch) => epoch === 2));
+});
+
+it.each([
+  ['rests between two keys while votes flow', true, 25],
+  ['does not rest without votes', false, 5],
+])('a refresh %s', (_, hasVotes, apartMs) => {
+  const { cluster, slicesMs } = refreshing(5);
+  if (hasVotes) cluster.ask('c', 1n);
+  cluster.until(() => slicesMs.length === 10);
+  const gapsMs = slicesMs.slice(1).map((atMs, at) => atMs - (slicesMs[at] ?? 0));
+  expect(Math.min(...gapsMs)).toBe(apartMs);
+});
+
+it('a refresh ends although a vote is under way at every moment', () => {
+  const { cluster } = refreshing(1);
+  const isSigning = vi.spyOn(CosignerCore.prototype, 'isSigning', 'get').mockReturnValue(true);
+  cluster.run(2000);
+  expect([isSigning.mock.calls.length > 0, cluster.epochs()]).toEqual([true, [2, 2, 2]]);
 });
