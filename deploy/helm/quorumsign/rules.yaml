@@ -390,7 +390,7 @@ groups:
           summary: "Signatures for {{ $labels.chain }} are slow: quorumsign doctor"
           runbook: docs/problems.md#slow
       ## The leader has changed more than five times in 15 minutes. Look for a cosigner that restarts or lacks CPU
-      ## time. Between distant cosigners, raise `raft.election`.
+      ## time. If cosigners are distant, or their machines pause for over 70 ms at times, raise `raft.election`.
       - alert: QuorumsignLeaderChanges
         # `increase` extrapolates a young series, up to three times. The counter itself must have moved that far.
         expr: |

@@ -228,12 +228,13 @@ it('a leader without votes sends a fifth of the heartbeats, unless a peer runs r
   expect(await perSecond(asOlder(['c3']))).toBeGreaterThanOrEqual(19);
 });
 
-it('a leader of release 0.4.0, which answers no probe, has its whole election timeout', async () => {
-  const { cluster, leader, followers, signMs } = await settled({ prepare: asOlder(['c1']) });
+it('a leader of release 0.4.0, which answers no probe, has an election timeout from its last heartbeat', async () => {
+  // The second one makes the leader send heartbeats at the pace of that release.
+  const { cluster, leader, followers, signMs } = await settled({ prepare: asOlder(['c1', 'c3']) });
   expect(leader).toBe('c1');
   stop(cluster, leader);
   const waitedMs = signMs(followers[0]);
-  expect(waitedMs).toBeGreaterThan(300);
+  expect(waitedMs).toBeGreaterThan(240);
   expect(waitedMs).toBeLessThan(350);
 });
 
@@ -244,4 +245,51 @@ it('a follower joins the pre-vote of one that sends no probes, once it misses th
   };
   stop(cluster, leader);
   expect(signMs(followers[0])).toBeLessThan(160);
+});
+
+it('a silent leader of release 0.4.0 gets no second election timeout when a follower of that release campaigns', async () => {
+  const { cluster, leader } = await settled({ prepare: asOlder(['c1', 'c2']) });
+  for (const name of [leader, 'c2']) stop(cluster, name);
+  cluster.run(450);
+  const { term } = cluster.core('c3').status();
+  const raft = [encodeRaftMessage({ type: 'pre-vote', term: term + 1n, lastIndex: 99n, lastTerm: term, force: false })];
+  cluster.deliver('c2', 'c3', Frame.encode({ ...emptyFrame(), raft }).finish());
+  expect(cluster.run(20, () => cluster.core('c3').leader === undefined)).toBe(true);
+});
+
+it('a leader that has once paused for 900 ms is still replaced within two election timeouts', async () => {
+  const { cluster, leader, followers, begin, signMs } = await settled();
+  cluster.kill(followers[1]);
+  const wake = stop(cluster, leader);
+  const asked = begin(followers[0]);
+  cluster.run(900);
+  wake();
+  signMs(followers[0], asked);
+  cluster.run(2000);
+  stop(cluster, leader);
+  begin(followers[0]);
+  expect(cluster.run(650, () => cluster.core(followers[0]).leader === undefined)).toBe(true);
+});
+
+describe.each([0, 60, 120, 180])('no follower waits for the next rare heartbeat, %i ms later,', (laterMs) => {
+  it('after a dropped frame', async () => {
+    const { cluster, leader, followers, signMs } = await settled();
+    cluster.kill(followers[1]);
+    cluster.run(500 + laterMs);
+    let frames = 0;
+    cluster.isFull = (from) => from === leader && frames++ === 0;
+    signMs(leader);
+    frames = 0;
+    cluster.run(300, () => frames > 0);
+    expect(signMs(leader)).toBeLessThan(120);
+  });
+
+  it('when it returns behind the start of the log', async () => {
+    const { cluster, leader, followers, signMs } = await settled();
+    cluster.kill(followers[1]);
+    for (let votes = 0; votes < 25; votes++) signMs(leader);
+    cluster.run(2000 + laterMs);
+    cluster.start(followers[1]);
+    expect(cluster.run(20, () => cluster.core(followers[1]).leader === leader)).toBe(true);
+  });
 });

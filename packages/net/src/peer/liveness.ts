@@ -11,8 +11,8 @@ const PING_INTERVAL_MS = 5000;
 /** A peer that has been quiet for this part of `silenceMs` gets a ping. */
 const QUIET_PART = 0.5;
 export const SILENCE_MS_DEFAULT = 1500;
-/** Weight of a new round trip in the smoothed one: 1/8, as in TCP (RFC 6298, section 2). */
-const RTT_WEIGHT = 1 / 8;
+/** Weight of a new round trip in the smoothed one. Pings are rare, so a slow one must soon be forgotten. */
+const RTT_WEIGHT = 1 / 2;
 
 export interface LivenessEffects {
   sendPing(sequence: bigint): void;

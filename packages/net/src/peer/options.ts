@@ -28,7 +28,7 @@ export interface MemberOptions {
   /**
    * If no byte arrives from a peer for this long, the peer counts as hung. Default 1500.
    * If the value is below the longest pause of a healthy process (a slow disk, a paused
-   * virtual machine), connections are lost again and again. If it is too high, a hung leader is
+   * virtual machine), connections are lost again and again. If it is too high, a hung peer is
    * noticed late.
    */
   readonly silenceMs?: number;

@@ -11,7 +11,7 @@ import type { ClusterView } from './cluster-view.js';
 import { RollCall, type RollCallDeps } from './roll-call.js';
 import type { Vitals } from './vitals.js';
 
-/** Less than a heartbeat, so that none is skipped. */
+/** Well below the pause between two pulses. */
 const LOOK_MS = 50;
 /** An idle disk gets a write this often. Otherwise only the next vote would show that it hangs. */
 const PROBE_MS = 5000;

@@ -116,7 +116,8 @@ export class Doubt {
     const silence = this.#ofLeader();
     if (silence === undefined || silence.probe !== undefined) return;
     const nowMs = this.#deps.nowMs();
-    silence.probe = { sentMs: nowMs, lookedMs: nowMs, waitedMs: 0 };
+    // Release 0.4.0 sends heartbeats instead of answers, so all of its silence counts.
+    silence.probe = { sentMs: nowMs, lookedMs: nowMs, waitedMs: silence.answersProbes ? 0 : nowMs - silence.sinceMs };
     for (const peer of peers) this.#deps.outbox.urgentFrame(peer).probe = true;
   }
 
@@ -124,7 +125,8 @@ export class Doubt {
     const { electionMs } = this.#deps.options;
     const roundTripMs = this.#deps.roundTripMs(leader);
     if (roundTripMs === undefined || !answersProbes) return electionMs;
-    return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs, PATIENCE_FACTOR * this.#pauseMs(leader));
+    const learnedMs = PATIENCE_FACTOR * Math.min(electionMs, this.#pauseMs(leader));
+    return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs, learnedMs);
   }
 
   #pauseMs(peer: string): number {

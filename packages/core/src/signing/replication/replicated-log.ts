@@ -158,12 +158,7 @@ export class ReplicatedLog implements SignStateReplicator {
     const isElecting = this.#electingSinceMs !== undefined && now - this.#electingSinceMs < neededMs;
     this.#count(now, Number.POSITIVE_INFINITY, mayVote && !isElecting && !this.#isStuck);
     if (!mayVote) return;
-    if (this.#beat.isDue(now)) {
-      if (this.#deps.hasOlderPeer()) for (const { name } of this.#deps.options.members) this.heartbeat(name);
-      // The others may have heard the leader after the last pre-vote. Another one makes them probe it again.
-      if (this.#raft.leader === undefined && this.#raft.status().role === 'pre-candidate' && !this.#isStuck)
-        this.#raft.campaign();
-    }
+    if (this.#beat.isDue(now)) this.#askAgain();
     // A liar can fill this log right up to the limit. It then wins every election, but no follower
     // can take it with one more entry. So the limit holds for this member's own entries too.
     this.#dropIfTooLong();
@@ -172,6 +167,15 @@ export class ReplicatedLog implements SignStateReplicator {
       if (this.#raft.leader === undefined) this.#raft.campaign();
     }
     this.drain();
+  }
+
+  /** What cannot wait for Raft's slow timers. */
+  #askAgain(): void {
+    const { role, progress } = this.#raft.status();
+    // A follower that may have lost an append gets no more until it has answered a heartbeat.
+    for (const { name, state } of progress) if (state === 'probe' || this.#deps.hasOlderPeer()) this.heartbeat(name);
+    // The others may have heard the leader after the last pre-vote. Another one makes them probe it again.
+    if (role === 'pre-candidate' && !this.#isStuck) this.#raft.campaign();
   }
 
   get #isStuck(): boolean {
@@ -205,6 +209,8 @@ export class ReplicatedLog implements SignStateReplicator {
 
   peerReachable(peer: string): void {
     this.#raft.peerReachable(peer);
+    // A snapshot goes only to a follower that has answered.
+    this.heartbeat(peer);
     // At the start of a cluster or an epoch, the log has had no leader yet. Do not wait for an
     // election timeout then.
     const isNew = this.#soft.term === 0n && this.#raft.leader === undefined && this.#campaignAtMs === undefined;
