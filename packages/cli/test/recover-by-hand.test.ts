@@ -16,10 +16,11 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemClock } from '@quorumsign/base';
 import { Admission, admissionRecord, epochRecord, foldRecords, newStoreRecords } from '@quorumsign/core';
 import { openStore, readStore, replaceStore } from '@quorumsign/home/store';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readOldStores } from '../../home/src/recovery/old-stores.js';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
@@ -69,6 +70,15 @@ describe('recover', () => {
       epoch: { number: 2 },
       marks: [{ chainId: 'one', height: 77n }],
     });
+  });
+
+  it('waits for nobody when every machine is there', async () => {
+    const stillClock = vi.spyOn(systemClock, 'nowMs').mockReturnValue(0);
+    onTestFinished(() => stillClock.mockRestore());
+    const flags = [...ALL.flatMap((name) => ['--restored', name, '--destroyed', name]), '--floor', '77'];
+    const on = (name: string, ...more: string[]) =>
+      quorumsign('recover', '--yes', ...more, '--home', join(directory, 'cluster', name));
+    expect(await Promise.all([on('alpha', ...flags), on('beta'), on('gamma')]), context.err).toEqual([0, 0, 0]);
   });
 
   it('refuses a floor below what the old store has signed, and replaces one that was typed too high', async () => {

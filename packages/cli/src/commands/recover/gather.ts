@@ -47,7 +47,7 @@ function look(
   notAwaited: readonly string[],
   isSettled: boolean,
 ): Gathered | Incomplete | Waiting {
-  const { meeting, own, flags, context } = recovering;
+  const { meeting, own, peers, flags, context } = recovering;
   const present = meeting.present().filter(({ name }) => !flags.lost.includes(name));
   for (const { name } of present) {
     const proposal = meeting.lastFrom(name, 'propose');
@@ -55,7 +55,9 @@ function look(
   }
   const leader = present[0]?.name;
   if (leader !== own.cosigner) return { waitsFor: `the plan. The questions are asked on ${leader}` };
-  if (!isSettled) return { waitsFor: 'the other machines. Run quorumsign recover on each that is left' };
+  // A machine that this home has not heard of cannot connect.
+  const areAllHere = meeting.present().length > peers.length;
+  if (!isSettled && !areAllHere) return { waitsFor: 'the other machines. Run quorumsign recover on each that is left' };
   const homes = present.map(({ knowledge }) => knowledge);
   // The members of each home's latest shares: the planner may choose any of these epochs.
   const members = homes.flatMap(

@@ -37,7 +37,7 @@ export async function recover(
   const rank = rankOf(flags);
   const meeting = await openMeeting({ cluster, listen: peer.listen, tls, peers, own, rank }, context);
   try {
-    const recovering = { home, own, meeting, flags, waitMs, options, context };
+    const recovering = { home, own, peers, meeting, flags, waitMs, options, context };
     const gathered = await gather(recovering);
     const recovered =
       gathered.kind === 'leads'

@@ -4,6 +4,7 @@ import { refused, systemClock } from '@quorumsign/base';
 import type { HomeKnowledge, RecoveryAnswers, RecoveryPlan } from '@quorumsign/core';
 import type { Meeting } from '@quorumsign/daemon';
 import type { AnswerFlags, RecoveringHome } from '@quorumsign/home';
+import type { PeerAddress } from '@quorumsign/net/peer';
 import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
 import { confirm } from '../confirm.js';
 import { previewOf } from './preview.js';
@@ -21,6 +22,7 @@ export interface RecoverFlags extends AnswerFlags {
 export interface Recovering {
   readonly home: RecoveringHome;
   readonly own: HomeKnowledge;
+  readonly peers: readonly PeerAddress[];
   readonly meeting: Meeting;
   readonly flags: RecoverFlags;
   /** Longest wait for other machines, at each step. */
