@@ -15,7 +15,7 @@ export const NO_OLD_DISKS: readonly string[] = [
 
 /**
  * Runs `recover` in these homes at once. The first one gets the flags and the context, and the others
- * approve. The clock skips the waits: that at the beginning, and that for a machine which has left.
+ * approve. The clock skips the waits: that at the beginning once all have met, and that for a machine which has left.
  *
  * @returns how the first one has ended
  */
@@ -24,13 +24,19 @@ export async function recoverTogether(
   flags: readonly string[],
   context: TestContext = testContext(undefined),
 ): Promise<{ code: number; out: string; err: string }> {
-  const startMs = performance.now();
+  const contexts = others.map(() => testContext(undefined));
+  const before = context.err.length;
+  const haveMet = (): boolean => {
+    const said = [context.err.slice(before), ...contexts.map(({ err }) => err)];
+    const following = said.filter((text) => text.includes('waiting for the plan'));
+    return following.length >= others.length && said.every((text) => text.includes('waiting for'));
+  };
   let skippedMs = 0;
   const clock = vi.spyOn(systemClock, 'nowMs').mockImplementation(() => {
-    const nowMs = performance.now();
-    return nowMs + Math.min(SETTLE_MS, 20 * (nowMs - startMs)) + skippedMs;
+    if (skippedMs === 0 && haveMet()) skippedMs = SETTLE_MS;
+    return performance.now() + skippedMs;
   });
-  const followers = others.map((home) => run(['recover', '--yes', '--home', home], testContext(undefined)));
+  const followers = others.map((home, at) => run(['recover', '--yes', '--home', home], contexts[at]));
   const code = await run(['recover', '--wait', '20s', ...flags, '--home', first], context);
   // If the first one has succeeded, all have written their stores.
   const skipping = setInterval(() => {
