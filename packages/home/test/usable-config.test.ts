@@ -50,6 +50,7 @@ describe('a configuration with a bad entry of chains', () => {
     ['a chain id twice, once in a bad entry', textOf([GOOD, '{ chainId: good-1, flor: 5 }']), 'flor'],
     ['a bad threshold too', textOf([GOOD, '{ chainId: bad-1, flor: 5 }'], 1), 'threshold'],
     ['YAML that does not parse', textOf([GOOD, '{ chainId: bad-1']), 'expected YAML'],
+    ['a second YAML document', `${textOf([GOOD])}\n---\nthreshold: 1`, 'multiple documents'],
     ['no good entry', textOf(['{ chainId: bad-1, flor: 5 }', '{ chainId: bad-2, keyOf: bad-2 }']), 'bad-2'],
   ])('is refused as a whole with %s', (_what, text, problem) => {
     expect(() => parseUsableConfig(text, 'f')).toThrow(problem);

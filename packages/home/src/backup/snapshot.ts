@@ -7,16 +7,18 @@
  */
 
 import { createHash } from 'node:crypto';
+import type { Dirent } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asUtf8, errnoOf, isMissing, isProblem, type Problem, readInput, refused } from '@quorumsign/base';
 import { KEYS_MAX, type KnownRecord } from '@quorumsign/core';
 import { hasShareAmong } from '../config/load-config.js';
-import { parseUsableConfig } from '../config/parse-config.js';
+import { parseUsableConfig, type UsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
 import { KEY_FILE_BYTES_MAX } from '../files/private-file.js';
 import { badFile } from '../files/problems.js';
+import { mapSeveral } from '../files/several.js';
 import { fileProblem } from '../files/text-file.js';
 import { type CopiedShare, listCopiedShares } from '../keystore/share-copy.js';
 import type { EpochName } from '../keystore/share-sets.js';
@@ -58,11 +60,12 @@ export async function takeSnapshot(
   currentEpoch: () => Promise<EpochName | undefined>,
   knownRecordsOf: typeof readKnownRecords = readKnownRecords,
 ): Promise<Snapshot> {
+  const parsed = new Map<string, UsableConfig>();
   let last: Snapshot | undefined;
   for (let reading = 0; reading < READINGS_MAX; reading++) {
     const epoch = await currentEpoch();
     if (epoch === undefined) throw nothingToBackUp();
-    const next = await readOnce(home, epoch);
+    const next = await readOnce(home, epoch, parsed);
     if (next.digest === last?.digest) {
       if (!next.shares.some((share) => isOfEpoch(share, epoch))) throw nothingToBackUp();
       return withKnownRecords(next, await knownRecordsOf(home, next.config));
@@ -82,12 +85,15 @@ function withKnownRecords(snapshot: Snapshot, knownRecords: Snapshot['knownRecor
   return { ...snapshot, knownRecords, digest: hash.digest('hex') };
 }
 
-async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
+/** @param parsed - the configurations of earlier readings */
+async function readOnce(home: string, epoch: EpochName, parsed: Map<string, UsableConfig>): Promise<Snapshot> {
   const configFile = join(home, IN_HOME.config);
   const text = (await readIfThere(configFile)) ?? Buffer.alloc(0);
   const sharePaths = (await pathsBelow(home, IN_HOME.shares)).filter((path) => isBackupPath(path, []));
   // A cosigner runs beside a bad entry, and must go on with its backups. They have every share.
-  const { config, bad } = parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile, hasShareAmong(sharePaths));
+  const { config, bad } = parsed.getOrInsertComputed(JSON.stringify([text.toString('latin1'), sharePaths]), () =>
+    parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile, hasShareAmong(sharePaths)),
+  );
   const { inside, outside } = namedFiles(home, config);
   const sources = await sourcesIn(home);
   const found = [
@@ -99,15 +105,18 @@ async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
   const paths = [...new Set(found)].filter((path) => isBackupPath(path, inside)).sort();
   const files = new Map<string, Uint8Array>([[IN_HOME.config, text]]);
   let bytes = 0;
-  for (const path of paths) {
+  let count = files.size;
+  const read = await mapSeveral(paths, async (path) => {
     const file = join(home, path);
     const source = sources.has(file) ? sources.get(file) : file;
     const content = source === undefined ? undefined : await readIfThere(source);
-    if (content !== undefined) files.set(path, content);
-    bytes += content?.length ?? 0;
+    if (content === undefined) return undefined;
+    bytes += content.length;
     // Half, so that the archive fits too, with its headers and as text.
-    if (files.size > BACKUP_FILES_MAX || bytes > BACKUP_BYTES_MAX / 2) throw tooMuch(home);
-  }
+    if (++count > BACKUP_FILES_MAX || bytes > BACKUP_BYTES_MAX / 2) throw tooMuch(home);
+    return { path, content };
+  });
+  for (const each of read) if (each !== undefined) files.set(each.path, each.content);
   const hash = createHash('sha256').update(`${epoch.number}-${epoch.name}`);
   for (const [path, content] of files) hash.update(`\n${path}\n${content.length}\n`).update(content);
   const shares = listCopiedShares(shareCopyOf(files));
@@ -130,16 +139,21 @@ async function sourcesIn(home: string): Promise<Map<string, string | undefined>>
 /** The files in a folder of the home, and in the folders in it. Links are followed. */
 async function pathsBelow(home: string, top: string): Promise<string[]> {
   const paths: string[] = [];
-  for (const path of await entriesOf(home, top)) paths.push(path, ...(await entriesOf(home, path)));
+  for (const entry of await entriesOf(home, top)) {
+    const path = `${top}/${entry.name}`;
+    const below = entry.isFile() ? [] : await entriesOf(home, path);
+    paths.push(path, ...below.map(({ name }) => `${path}/${name}`));
+  }
   return paths;
 }
 
-async function entriesOf(home: string, folder: string): Promise<string[]> {
-  const names = await readdir(join(home, folder)).catch((error: unknown) => orGone(join(home, folder), error));
+async function entriesOf(home: string, folder: string): Promise<Dirent[]> {
+  const path = join(home, folder);
+  const entries = await readdir(path, { withFileTypes: true }).catch((error: unknown) => orGone(path, error));
   // Unfinished files, and the links that Kubernetes keeps beside mounted ones.
-  const kept = (names ?? []).filter((name) => !name.endsWith('.tmp') && !name.startsWith('..'));
+  const kept = (entries ?? []).filter(({ name }) => !name.endsWith('.tmp') && !name.startsWith('..'));
   if (kept.length > BACKUP_FILES_MAX) throw tooMuch(home);
-  return kept.map((name) => `${folder}/${name}`);
+  return kept;
 }
 
 /** @returns undefined if it is gone, or is no regular file */

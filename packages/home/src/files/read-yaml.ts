@@ -4,7 +4,7 @@
  */
 
 import { unseenCauses } from '@quorumsign/base';
-import { type Document, isScalar, Lexer, type LineCounter, Parser, parseDocument, visit } from 'yaml';
+import { Composer, type CST, type Document, isScalar, Lexer, type LineCounter, Parser, visit } from 'yaml';
 
 const DEPTH_MAX = 64;
 /** Words, signs and gaps. A configuration with the most chains has less than half of this. */
@@ -22,27 +22,33 @@ export interface YamlProblem {
 export function readYaml(saved: string, lineCounter?: LineCounter): Document.Parsed | YamlProblem[] {
   // YAML ends a line at a lone CR too, but the library does not.
   const text = saved.replace(/\r(?!\n)/g, '\n');
-  const tooLarge = checkSize(text, lineCounter);
-  if (tooLarge !== undefined) return [tooLarge];
-  const document = parseDocument(text, { prettyErrors: false, uniqueKeys: false, merge: false });
+  const parts = parseWithinLimits(text, lineCounter);
+  if (!Array.isArray(parts)) return [parts];
+  const [document, second] = new Composer({ uniqueKeys: false, merge: false }).compose(parts, true, text.length);
+  if (document === undefined) throw new Error('expected a document, also for an empty text');
   const errors = document.errors.map(({ pos, message }) => ({ offset: pos[0], message }));
+  if (second !== undefined) errors.push({ offset: second.range[0], message: 'Source contains multiple documents' });
   const problems = errors.length > 0 ? [...unseenCauses(text), ...errors] : checkKeys(document);
   return problems.length === 0 ? document : problems.slice(0, ERRORS_MAX);
 }
 
-function checkSize(text: string, lineCounter: LineCounter | undefined): YamlProblem | undefined {
+function parseWithinLimits(text: string, lineCounter: LineCounter | undefined): CST.Token[] | YamlProblem {
   lineCounter?.addNewLine(0);
   const parser = new Parser(lineCounter?.addNewLine);
+  const parts: CST.Token[] = [];
   let tokens = 0;
   let strays = 0;
   for (const token of new Lexer().lex(text)) {
-    for (const { type } of parser.next(token)) if (type === 'error') strays++;
+    for (const part of parser.next(token)) {
+      parts.push(part);
+      if (part.type === 'error') strays++;
+    }
     const { offset } = parser;
     if (parser.stack.length > DEPTH_MAX) return { offset, message: `it is nested deeper than ${DEPTH_MAX} levels` };
     if (++tokens > TOKENS_MAX) return { offset, message: `it has more than ${TOKENS_MAX} words and signs` };
     if (strays > KEYS_MAX) return { offset, message: `it has more than ${KEYS_MAX} errors` };
   }
-  return undefined;
+  return [...parts, ...parser.end()];
 }
 
 function checkKeys(document: Document): YamlProblem[] {
