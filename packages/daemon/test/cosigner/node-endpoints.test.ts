@@ -62,8 +62,11 @@ function endpoints({
   return made;
 }
 
-async function node(chainId: string): Promise<TestNode> {
-  const made = new TestNode({ listen: 'tcp://127.0.0.1:0', chainId }, { clock: systemClock, randomBytes: random });
+async function node(chainId: string, more: { pingMs?: number } = {}): Promise<TestNode> {
+  const made = new TestNode(
+    { listen: 'tcp://127.0.0.1:0', chainId, ...more },
+    { clock: systemClock, randomBytes: random },
+  );
   await made.start();
   stops.push(() => made.stop());
   return made;
@@ -92,7 +95,8 @@ describe('the endpoints of nodes', () => {
   });
 
   it('are spread over two cosigners after one had taken both', async () => {
-    const [a, b] = [await node('c'), await node('c')];
+    // A node notices the loss of its signer at its next ping.
+    const [a, b] = [await node('c', { pingMs: 300 }), await node('c', { pingMs: 300 })];
     const nodes = [dial(a.address), dial(b.address)];
     const connected = (made: NodeEndpoints) => statusOf(made, 'c').filter((each) => each.connected).length;
     const [first, second] = [endpoints({ connectedPeers: ['beta'] }), endpoints({ connectedPeers: ['alpha'] })];
@@ -100,6 +104,9 @@ describe('the endpoints of nodes', () => {
     await Promise.all([a.getPublicKey(), b.getPublicKey()]);
     await second.set([chain('c', nodes)]);
     expect([connected(first), connected(second)]).toEqual([2, 0]);
+    // The connections have been in use for long enough.
+    const clock = vi.spyOn(systemClock, 'nowMs').mockImplementation(() => performance.now() + 5000);
+    stops.push(async () => clock.mockRestore());
     await vi.waitUntil(() => connected(first) === 1 && connected(second) === 1, { timeout: 20_000 });
     await Promise.all([a.getPublicKey(), b.getPublicKey()]);
     expect([connected(first), connected(second)]).toEqual([1, 1]);

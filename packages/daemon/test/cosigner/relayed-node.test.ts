@@ -67,6 +67,9 @@ it('a relay is exempt from spreading, and only a pinned address can be one', asy
   }
   const relays = await twoNodes(`${secretConnectionIdOf(seed)}@`);
   const plain = await twoNodes('');
+  // The connections have been in use for long enough.
+  const clock = vi.spyOn(systemClock, 'nowMs').mockImplementation(() => performance.now() + 5000);
+  onTestFinished(() => clock.mockRestore());
   await vi.waitUntil(() => plain.nodes.some(({ connections }) => connections.accepted > 1), 60_000);
   expect(relays.status()).toMatchObject(Array(2).fill({ relay: 'spare', connected: false, standby: true }));
 });
