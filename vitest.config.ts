@@ -1,8 +1,9 @@
 import { configDefaults, mergeConfig, type ViteUserConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { COMPILED, compiled } from './test/support/compiled.js';
 import { skipReporter } from './test/support/skip-reporter.js';
 import { smallSegments } from './test/support/small-segments.mjs';
-import { type Files, filesOf } from './test/support/test-groups.js';
+import { type Files, filesOf, LONGEST } from './test/support/test-groups.js';
 import './test/support/temporary-on-disk.mjs';
 
 // biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the tests.
@@ -41,8 +42,17 @@ function onBuild(files: Files): ViteUserConfig {
   };
 }
 
+class LongestFirst extends BaseSequencer {
+  override async sort(all: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => (LONGEST.some((file) => moduleId.endsWith(file)) ? 0 : 1);
+    return (await super.sort(all)).toSorted((a, b) => rank(a) - rank(b));
+  }
+}
+
 const config: ViteUserConfig =
   build === undefined
     ? onSources(sources)
     : { test: { projects: [onBuild({ name: 'build', ...build }), onSources({ name: 'sources', ...sources })] } };
-export default mergeConfig(config, { test: { reporters: [...configDefaults.reporters, skipReporter] } });
+export default mergeConfig(config, {
+  test: { reporters: [...configDefaults.reporters, skipReporter], sequence: { sequencer: LongestFirst } },
+});

@@ -21,7 +21,7 @@ const SLOW: Record<string, string[]> = {
       'from-horcrux',
       'many-holds',
     ),
-    ...files('cli/cluster-file', 'recover-pods'),
+    ...files('cli/cluster-file', 'notify', 'recover-pods'),
     ...files(
       'cli/cluster-file',
       'mishaps',
@@ -47,6 +47,13 @@ const SLOW: Record<string, string[]> = {
     ...files('testkit/simulator', 'simulator', 'leader-policy', 'careless', 'recoveries', 'sickness'),
   ],
 };
+
+/** They begin first. Vitest would go by the size of a file, and one of these would run on alone at the end. */
+export const LONGEST: readonly string[] = [
+  ...files('cli/cluster-file', 'replace-secrets', 'apply', 'halfway', 'recover', 'recover-testimony'),
+  ...files('cli/cluster-file', 'recover-mishaps', 'kills'),
+  ...files('cli', 'released-homes', 'demo/command', 'recover', 'unlisted-keys'),
+];
 
 /** They replace a module with `vi.mock`, which only reaches code that Vitest loads. */
 const MOCKING = [
