@@ -15,6 +15,8 @@ const PULSE_MS = 180;
 const CALM_PULSE_MS = 550;
 /** An older pulse says nothing about its sender. */
 const STALE_MS = 2500;
+/** A late echo is mostly a busy CPU, so one adds only this much to the distance of a peer. */
+const FARTHER_MS_MAX = 2;
 /** A timer may be this late. */
 const ORDINARY_MS = 40;
 /** Another member must be four times quicker to replace this one. With this much work to take over, none would be. */
@@ -44,7 +46,6 @@ export interface Beat {
 interface Link {
   readonly roundTrips: DelayMeter;
   sentMs: number;
-  roundTripMs?: number;
   heard?: { readonly pulse: Pulse; readonly atMs: number };
   /** The peer's clock less this one, by the slowest pulse that was not echoed yet. */
   offsetMs?: number | undefined;
@@ -61,6 +62,7 @@ export class Vitals {
   readonly #links = new Map<string, Link>();
   /** They outlast a connection, because a lossy link often breaks, and would then look perfect. */
   readonly #roundTrips = new Map<string, DelayMeter>();
+  readonly #distancesMs = new Map<string, number>();
   /** The round trips of all links together, but for those that a peer's own delay explains. */
   readonly #anyLink = new DelayMeter();
   readonly #writes: { readonly ticket: bigint; readonly awakeMs: number }[] = [];
@@ -130,7 +132,7 @@ export class Vitals {
     link.offsetMs = Math.min(link.offsetMs ?? Number.POSITIVE_INFINITY, pulse.sentMs - nowMs);
     if (pulse.echoMs === undefined) return;
     const tookMs = Math.max(0, (nowMs - pulse.echoMs) | 0);
-    link.roundTripMs = tookMs;
+    this.#distancesMs.set(peer, Math.min(tookMs, (this.#distancesMs.get(peer) ?? tookMs) + FARTHER_MS_MAX));
     link.roundTrips.add(tookMs, nowMs);
     link.echoedMs = nowMs - tookMs;
     if (2 * pulse.latestMs < tookMs) this.#anyLink.add(tookMs, nowMs);
@@ -156,9 +158,9 @@ export class Vitals {
     return peakMs ? Math.min(peakMs, this.#anyLink.delayMs(nowMs)) : 0;
   }
 
-  /** @returns undefined until the peer has echoed a pulse on this connection */
+  /** The round trip when neither end is busy; undefined: the peer has never echoed a pulse. */
   roundTripMs(peer: string): number | undefined {
-    return this.#links.get(peer)?.roundTripMs;
+    return this.#distancesMs.get(peer);
   }
 
   disconnected(peer: string): void {
