@@ -87,7 +87,14 @@ describe('a leader that hangs', () => {
     const asked = begin(followers[0]);
     cluster.run(10);
     stop(cluster, leader);
-    expect(signMs(followers[0], asked)).toBeLessThan(150);
+    expect(signMs(followers[0], asked)).toBeLessThan(120);
+  });
+
+  it('is told from one that keeps a vote waiting, which gets ever fewer probes', async () => {
+    const { cluster, leader, followers, signMs } = await settled();
+    cluster.slowDisks.set(leader, 280);
+    const isProbe = ({ probe }, from, to) => probe && from === followers[0] && to === leader;
+    expect(count(cluster, isProbe, () => signMs(followers[0]))).toBeOneOf([1, 2, 3, 4]);
   });
 
   it('is replaced if the follower with the vote had lost it before', async () => {

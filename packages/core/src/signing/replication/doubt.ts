@@ -54,6 +54,7 @@ export class Doubt {
   readonly #silences = new Map<string, Silence>();
   /** By peer: the longest time that it took for a probe, beyond the round trip. */
   readonly #pauses = new Map<string, { readonly tookMs: number; readonly atMs: number }>();
+  #forwardedMs = 0;
 
   constructor(deps: DoubtDeps) {
     this.#deps = deps;
@@ -83,8 +84,9 @@ export class Doubt {
 
   /** A vote has gone to the leader. */
   forwarded(): void {
+    this.#forwardedMs = this.#deps.nowMs();
     const silence = this.#ofLeader();
-    if (silence !== undefined) silence.forwardedMs ??= this.#deps.nowMs();
+    if (silence !== undefined) silence.forwardedMs ??= this.#forwardedMs;
   }
 
   /** Another follower misses the leader. Its word counts for nothing, so this one asks for itself. */
@@ -101,8 +103,9 @@ export class Doubt {
     if (leader === undefined || silence === undefined) return;
     const { sinceMs, forwardedMs, probe } = silence;
     if (probe === undefined) {
-      // A leader that was heard since the last vote may keep that one waiting for long, and is asked less often.
-      const dueMs = forwardedMs === undefined ? sinceMs + options.heartbeatMs : forwardedMs + USUAL_MS;
+      // A leader that was heard since the last vote may keep that one waiting for long, so the pauses grow.
+      const againMs = Math.min(options.heartbeatMs, 2 * USUAL_MS + sinceMs - this.#forwardedMs);
+      const dueMs = forwardedMs === undefined ? sinceMs + againMs : forwardedMs + USUAL_MS;
       if (nowMs() >= dueMs + (roundTripMs(leader) ?? 0) && !isBehind && isWaiting()) this.#probe(peers());
       return;
     }
