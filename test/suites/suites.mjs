@@ -147,8 +147,8 @@ export const SUITES = [
   },
   {
     name: 'power-cuts',
-    shows: 'behind a relay, 100 power cuts cost no block of 400 ms',
-    long: [3600, 'node test/chaos/sick/sick.mjs --relay --block-ms 400 --strikes 100 --only power-cut --jobs 2'],
+    shows: 'behind a relay, 100 power cuts cost no block',
+    long: [3600, 'node test/chaos/sick/sick.mjs --relay --strikes 100 --only power-cut --jobs 2'],
   },
   {
     name: 'fuzz-readers',

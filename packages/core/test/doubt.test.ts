@@ -75,6 +75,13 @@ describe('a leader that hangs', () => {
     }
   });
 
+  it('is probed with the vote itself by a follower that is seldom asked, as behind a relay', async () => {
+    const { cluster, leader, followers, signMs } = await settled();
+    cluster.run(10_000);
+    stop(cluster, leader);
+    expect(signMs(followers[0])).toBeLessThan(75);
+  });
+
   it('costs at most seven more round trips between distant members', async () => {
     const { cluster, leader, followers, signMs } = await settled({ apartMs: 80 });
     stop(cluster, leader);

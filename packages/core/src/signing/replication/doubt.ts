@@ -11,6 +11,8 @@ import type { Outbox } from '../wire/outbox.js';
 
 /** A vote may take this long beyond its round trip, so that most votes cause no probe. */
 const USUAL_MS = 15;
+/** A relay asks a second cosigner only when the first is late. So a vote after this long without one is a probe too. */
+const SELDOM_MS = 8000;
 /** The patience with a quick leader, as a part of the election timeout. */
 const PATIENCE_OF_ELECTION = 1 / 6;
 /** A leader that has kept a probe waiting gets so many times as long for the next one. */
@@ -54,7 +56,7 @@ export class Doubt {
   readonly #silences = new Map<string, Silence>();
   /** By peer: the longest time that it took for a probe, beyond the round trip. */
   readonly #pauses = new Map<string, { readonly tookMs: number; readonly atMs: number }>();
-  #forwardedMs = 0;
+  #forwardedMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(deps: DoubtDeps) {
     this.#deps = deps;
@@ -84,9 +86,11 @@ export class Doubt {
 
   /** A vote has gone to the leader. */
   forwarded(): void {
-    this.#forwardedMs = this.#deps.nowMs();
+    const nowMs = this.#deps.nowMs();
+    if (nowMs - this.#forwardedMs >= SELDOM_MS) this.#probe(this.#deps.peers());
+    this.#forwardedMs = nowMs;
     const silence = this.#ofLeader();
-    if (silence !== undefined) silence.forwardedMs ??= this.#forwardedMs;
+    if (silence !== undefined) silence.forwardedMs ??= nowMs;
   }
 
   /** Another follower misses the leader. Its word counts for nothing, so this one asks for itself. */
