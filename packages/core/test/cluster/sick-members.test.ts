@@ -71,6 +71,8 @@ it('a sick member that is needed for t stays in use', async () => {
   blocks(leader, 3);
   expect(status(first).sick).toMatchObject([{ name: first, needed: false }]);
   cluster.kill(leader);
+  // Until the reset arrives, it rightly takes the leader for a stand-in.
+  cluster.run(1);
   expect(blocks(first, 2)).toMatch(/s$/);
   const { term, sick } = status(first);
   expect(sick).toMatchObject([{ name: first, needed: true }]);
