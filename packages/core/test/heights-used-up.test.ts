@@ -128,8 +128,8 @@ it('a lying cosigner cannot push the marks ahead with invented nodes, if each of
     });
   };
   votes(cluster, nodes, chain + 1n);
+  expect(cluster.run(10_000, () => id === 20n)).toBe(true);
   cluster.run(3000);
-  expect(id).toBe(20n);
   expect(marked(cluster)).toBe(chain + 1n);
 }, 60_000);
 

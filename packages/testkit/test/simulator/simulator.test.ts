@@ -65,7 +65,9 @@ describe('a schedule', () => {
 
   it('demands no signature after a reset if Raft is broken on purpose', async () => {
     let probesGivenUp = 0;
-    const { violation } = await runPlan(drawPlan(11, { raft: 'broken', resets: 1 }), (event) => {
+    // So slow a network lets elections overtake each other.
+    const network = { latencyMs: 600, jitterMs: 1, datagrams: false };
+    const { violation } = await runPlan(drawPlan(11, { raft: 'broken', resets: 1, network }), (event) => {
       if (event.kind === 'answered' && event.node === 'operator' && event.outcome.kind === 'gave-up') probesGivenUp++;
     });
     expect(violation).toBeUndefined();
