@@ -137,7 +137,7 @@ export class PeerFrames {
     }
     if (missesLeader) log.heartbeat(peer);
     log.drain();
-    if (missesLeader) components.doubt.share();
+    if (missesLeader) components.doubt.peerDoubts();
     const { marks } = frame;
     if (marks !== undefined && coordinator.reports.merge(peer, marks))
       this.#deps.marksReported(marks.complete ? undefined : marks.marks.map(({ chainId }) => chainId));

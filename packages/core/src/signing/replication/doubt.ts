@@ -94,7 +94,7 @@ export class Doubt {
   }
 
   /** Another follower misses the leader. Its word counts for nothing, so this one asks for itself. */
-  share(): void {
+  peerDoubts(): void {
     const leader = this.#deps.leader();
     if (leader !== undefined) this.#probe([leader]);
   }
