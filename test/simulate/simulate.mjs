@@ -7,7 +7,8 @@
 // `--endpoints 1` of RPC endpoints and second signers, `--rotations 1` of next keys, and
 // `--removals 1` of chains that are removed for a while. `--careless 1` is the share of schedules
 // with a careless operator, whose slips are counted in the summary. `--sick 1` is the share in which
-// all but t members fall sick for good.
+// all but t members fall sick for good. `--every-kind` adds some schedules of each kind that no seed
+// draws by itself.
 
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -39,24 +40,36 @@ const { flags } = suite({
     minutes: number('a number above 0', (value) => value > 0),
     seed: 1,
     ...PLAN,
+    'every-kind': false,
     explain: false,
     shrink: false,
     workers: whole(1, Math.min(availableParallelism(), 8)),
   },
 });
+const optionOf = (flag) => (flag === 'lost-disks' ? 'lostDisks' : flag);
 const options = /** @type {import('@quorumsign/testkit/simulator').PlanOptions} */ (
-  Object.fromEntries(Object.keys(PLAN).map((name) => [name === 'lost-disks' ? 'lostDisks' : name, flags[name]]))
+  Object.fromEntries(Object.keys(PLAN).map((name) => [optionOf(name), flags[name]]))
 );
 const first = flags.seed;
-/** Number of seeds that a worker gets at once. */
-const SLICE = 100;
+const OTHER_KINDS = [
+  { schedules: 400, raft: 'broken' },
+  { schedules: 200, recoveries: 1 },
+  { schedules: 400, careless: 1 },
+  { schedules: 60, sick: 1 },
+];
 const FAILURES_MAX = 5;
 
 if (flags.explain) await explain();
-else await simulate();
+else {
+  // The kinds share the workers, because a new worker spends its first hundred schedules mostly on compiling.
+  const workers = Array.from({ length: flags.workers }, () => stopAtEnd(new WorkerProcess()));
+  await simulate(workers, options, flags.schedules);
+  for (const { schedules, ...kind } of flags['every-kind'] ? OTHER_KINDS : [])
+    await simulate(workers, { ...options, ...kind }, schedules);
+}
 
-async function simulate() {
-  const { schedules, minutes, workers } = flags;
+async function simulate(workers, options, schedules) {
+  const { minutes } = flags;
   const endMs = minutes === undefined ? undefined : performance.now() + minutes * 60_000;
   const count = schedules ?? (endMs === undefined ? 1000 : Number.MAX_SAFE_INTEGER);
   const total = { schedules: 0, events: 0, simulatedMs: 0, signed: 0, denied: 0, shares: 0, cpuMs: 0 };
@@ -68,16 +81,14 @@ async function simulate() {
   const hasMore = () =>
     next < first + count && (endMs === undefined || performance.now() < endMs) && failures.length < FAILURES_MAX;
   await Promise.all(
-    Array.from({ length: workers }, async () => {
-      const worker = stopAtEnd(new WorkerProcess());
+    workers.map(async (worker) => {
       while (hasMore()) {
-        const from = next;
-        next = Math.min(next + SLICE, first + count);
+        const from = next++;
         const result = await worker.run({ from, to: next, options });
         for (const key of Object.keys(total)) total[key] += result[key];
         for (const [name, times] of result.tallies) tally.set(name, (tally.get(name) ?? 0) + times);
         failures.push(...result.failures);
-        for (const { seed, text } of result.failures) fail(`seed ${seed}: ${text}\n   ${commandFor(seed)}`);
+        for (const { seed, text } of result.failures) fail(`seed ${seed}: ${text}\n   ${commandFor(seed, options)}`);
         if (performance.now() - toldMs > 10_000) {
           toldMs = performance.now();
           console.log(
@@ -85,14 +96,13 @@ async function simulate() {
           );
         }
       }
-      worker.stop();
     }),
   );
   const seconds = (performance.now() - startedMs) / 1000;
   const hours = total.simulatedMs / 3_600_000;
   for (const name of [...tally.keys()].sort()) console.log(`${String(tally.get(name)).padStart(9)}  ${name}`);
   console.log(
-    `seeds ${first} to ${next - 1}, commit ${commit()}, Raft ${options.raft}: ${total.schedules} schedules, ${total.events} events, ` +
+    `seeds ${first} to ${next - 1}, commit ${commit()}${flagsOf(options)}: ${total.schedules} schedules, ${total.events} events, ` +
       `${total.signed} signed, ${total.denied} denied, ${total.shares} shares released; ${hours.toFixed(2)} simulated hours in ` +
       `${seconds.toFixed(0)} s (${rate(total.schedules, startedMs)} schedules/s, ${((hours / seconds) * 3600).toFixed(0)} hours per hour; ` +
       `${(total.cpuMs / Math.max(1, total.schedules)).toFixed(0)} ms of processor a schedule)`,
@@ -100,7 +110,8 @@ async function simulate() {
   const undone = first + count - next;
   if (schedules !== undefined && undone > 0)
     skip(`${undone} of ${count} schedules`, failures.length >= FAILURES_MAX ? 'enough have failed' : 'time is up');
-  if (failures.length === 0) check(`no rule is broken in ${total.schedules} schedules`, total.schedules > 0);
+  if (failures.length === 0)
+    check(`no rule is broken in ${total.schedules} schedules${flagsOf(options)}`, total.schedules > 0);
 }
 
 async function explain() {
@@ -116,9 +127,13 @@ async function explain() {
   check('no rule is broken', violation === undefined, violation?.text);
 }
 
-function commandFor(seed) {
-  const given = Object.keys(PLAN).filter((name) => flags[name] !== PLAN[name].byDefault);
-  return `npm run simulate -- --seed ${seed}${given.map((name) => ` --${name} ${flags[name]}`).join('')} --explain --shrink`;
+function commandFor(seed, options) {
+  return `npm run simulate -- --seed ${seed}${flagsOf(options)} --explain --shrink`;
+}
+
+function flagsOf(options) {
+  const given = Object.keys(PLAN).filter((name) => options[optionOf(name)] !== PLAN[name].byDefault);
+  return given.map((name) => ` --${name} ${options[optionOf(name)]}`).join('');
 }
 
 function rate(schedules, startedMs) {
