@@ -198,9 +198,14 @@ export const SUITES = [
   {
     name: 'cluster-file',
     when: 'always',
-    shows: '`cluster apply` with kills, old files and faulty machines',
+    shows: "a cluster's life from its file, with kills, old files and a recovery",
     // The tests of a file share a cluster, so later failures would only push the cause off the last page.
-    both: [1800, group('cluster-file', ' --bail 1')],
+    both: [900, group('cluster-file', ' --bail 1')],
+  },
+  {
+    name: 'cluster-file-cases',
+    shows: 'the other commands with `-f`, relays, and machines that fail halfway',
+    both: [1800, group('cluster-file-cases', ' --bail 1')],
   },
   {
     name: 'apply',
@@ -284,35 +289,27 @@ export const SUITES = [
     name: 'simulate',
     when: 'always',
     shows: '[whole clusters under seeds](../packages/testkit/src/simulator/README.md)',
-    short: [600, 'npm run simulate -- --schedules 1000'],
+    short: [1800, 'npm run simulate -- --schedules 1000 --every-kind'],
     long: [14400, 'npm run simulate -- --schedules 100000'],
   },
   {
     name: 'simulate-raft-broken',
-    when: 'always',
     shows: 'safety does not rest on Raft',
-    short: [300, 'npm run simulate -- --schedules 400 --raft broken'],
     long: [3600, 'npm run simulate -- --schedules 10000 --raft broken'],
   },
   {
     name: 'simulate-recoveries',
-    when: 'always',
     shows: 'disasters, and operators who recover',
-    short: [300, 'npm run simulate -- --schedules 200 --recoveries 1'],
     long: [10800, 'npm run simulate -- --schedules 20000 --recoveries 1'],
   },
   {
     name: 'simulate-careless',
-    when: 'always',
     shows: 'a careless operator beside another signer',
-    short: [300, 'npm run simulate -- --schedules 400 --careless 1'],
     long: [3600, 'npm run simulate -- --schedules 20000 --careless 1'],
   },
   {
     name: 'simulate-sick',
-    when: 'always',
     shows: 't healthy members sign in time beside faults that never heal',
-    short: [300, 'npm run simulate -- --schedules 60 --sick 1'],
     long: [7200, 'npm run simulate -- --schedules 10000 --sick 1'],
   },
   {

@@ -10,28 +10,13 @@ const files = (where: string, ...names: string[]): string[] =>
   names.map((name) => `packages/${where.replace(/^[^/]+/, '$&/test')}/${name}.test.ts`);
 
 const SLOW: Record<string, string[]> = {
-  'cluster-file': [
-    ...files('cli/cluster-file', 'apply', 'approvals', 'commands', 'converges', 'halfway', 'interrupt', 'kills'),
-    ...files(
-      'cli/cluster-file',
-      'offline',
-      'recover-testimony',
-      'team',
-      'replace-secrets',
-      'from-horcrux',
-      'many-holds',
-    ),
-    ...files('cli/cluster-file', 'notify', 'recover-pods'),
-    ...files(
-      'cli/cluster-file',
-      'mishaps',
-      'old-shares',
-      'other-key',
-      'recover',
-      'recover-mishaps',
-      'relays',
-      'way-out',
-    ),
+  // One cluster's life, with kills and a recovery, and the keys that open its backups.
+  'cluster-file': files('cli/cluster-file', 'apply', 'kills', 'offline', 'recover'),
+  // Nearly each of these tests needs a cluster of its own.
+  'cluster-file-cases': [
+    ...files('cli/cluster-file', 'approvals', 'commands', 'converges', 'from-horcrux', 'halfway', 'interrupt'),
+    ...files('cli/cluster-file', 'many-holds', 'mishaps', 'notify', 'old-shares', 'other-key', 'recover-mishaps'),
+    ...files('cli/cluster-file', 'recover-pods', 'recover-testimony', 'relays', 'replace-secrets', 'team', 'way-out'),
   ],
   scenarios: [
     // An operator's procedures, with a new running cluster for each.
