@@ -138,7 +138,8 @@ export const SUITES = [
   {
     name: 'chaos-sick',
     shows: '[one machine is sick for a minute](chaos/sick/README.md), on a real chain',
-    long: [5400, 'node test/chaos/sick/sick.mjs --jobs 2 --known-failures'],
+    // Beside a second chain on two cores, a row misses blocks that its fault has not cost.
+    long: [7200, 'node test/chaos/sick/sick.mjs --known-failures'],
   },
   {
     name: 'chaos-sick-of-5',
