@@ -29,6 +29,7 @@ const weightFile = join(cluster.directory, 'weight');
 for (const name of cluster.names)
   cluster.programs.set(name, launched(join(import.meta.dirname, 'weighed-build.mjs'), weightFile));
 await cluster.startAll();
+const elections = await cluster.countElections();
 let liveEarly;
 const samples = new Map(cluster.names.map((name) => [name, []]));
 let told = 0;
@@ -49,6 +50,7 @@ for (let vote = 0; performance.now() < endMs; vote++) {
   if (sampleMs - startMs > (endMs - startMs) / 3) liveEarly ??= await weigh();
 }
 await validator.pending;
+console.log(`elections in ${flags.minutes} minutes: ${await elections()}`);
 const liveLate = await weigh();
 
 for (const [name, each] of samples) {
@@ -59,7 +61,11 @@ for (const [name, each] of samples) {
   check(`it grows by ${late.toFixed(1)} MiB from the third quarter to the last`, late <= GROWTH_MIB_MAX);
 }
 
-/** @returns {Promise<Record<string, number>>} the live heap of each cosigner with its buffers, MiB */
+/**
+ * No vote is asked for meanwhile, so this is usually the longest gap of a run.
+ *
+ * @returns {Promise<Record<string, number>>} the live heap of each cosigner with its buffers, MiB
+ */
 async function weigh() {
   const live = {};
   for (const [name, child] of cluster.processes) {

@@ -142,6 +142,20 @@ export class Cluster extends LocalCluster {
     this.names = this.names.filter((each) => each !== name);
   }
 
+  /** @returns {Promise<() => Promise<number>>} says how many terms have begun since this call, within one epoch */
+  async countElections() {
+    const term = async () => {
+      let status;
+      await this.until(async () => {
+        status = await this.status(await this.untilLeader());
+        return status !== undefined;
+      }, "the leader's status");
+      return Number(status.term);
+    };
+    const first = await term();
+    return async () => (await term()) - first;
+  }
+
   /** `quorumsign ARGS` on a home: exit code, output. */
   run(name, ...args) {
     return spawnSync(this.program, [...this.firstArgs, ...args, '--home', this.home(name)], { encoding: 'utf8' });

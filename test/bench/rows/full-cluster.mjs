@@ -16,7 +16,7 @@ export async function fullCluster({ program, quick }) {
   const high = (await rig.nodes.listen(HIGH)).map((chain) => ({ ...chain, settings: { priority: 'high' } }));
   const others = await rig.nodes.listen(CHAINS_MAX - HIGH - 1);
   const flooder = await rig.nodes.listen(1, { bare: true });
-  const { processes, readyMs } = await rig.startCluster([...high, ...others, ...flooder]);
+  const { cluster, processes, readyMs } = await rig.startCluster([...high, ...others, ...flooder]);
   // When all chains vote, more load comes from shorter blocks. A bare node sends no pings, so it always votes.
   const loadOf = (rate, flood = votesOf(flooder, BLOCK_MS)) => {
     const rest = rate - 2 * (HIGH + 1);
@@ -29,6 +29,7 @@ export async function fullCluster({ program, quick }) {
   const { best } = await findCapacity(rig, loadOf, step);
   const overload = 2 * Math.round(best);
   const ofHigh = ({ samples }) => summary(samples.filter(({ chain }) => chain < HIGH));
+  const elections = await cluster.countElections();
   const twice = await rig.run(loadOf(overload), long);
   const flooded = await rig.run(loadOf(overload, votesOf(flooder, 0, { bytes: FLOOD_BYTES })), long);
   const insisted = await rig.run(askingAgain(loadOf(overload)), long);
@@ -44,6 +45,7 @@ export async function fullCluster({ program, quick }) {
     noneMissed(`${HIGH} chains of high priority there: missed votes, p99 in ms`, ofHigh(twice)),
     noneMissed('the same when nodes ask again', ofHigh(insisted)),
     noneMissed('the same beside a flood of 1 MiB extensions', ofHigh(flooded)),
+    { what: 'elections under these three loads', ours: `${await elections()}` },
     {
       what: `${CHAINS_MAX} chains: memory of the largest cosigner, MiB`,
       ours: resident.toFixed(0),

@@ -17,9 +17,10 @@ const LOOPS_PER_CPU = 8;
 export async function busyMachine({ program, quick }) {
   const [busySeconds, afterSeconds] = quick ? [2, 4] : [10, 10];
   await using rig = new Rig(program);
-  const { chains } = await rig.serve(CHAINS);
+  const { chains, cluster } = await rig.serve(CHAINS);
   await rig.nodes.start(votesOf(chains, BLOCK_MS));
   await sleep(WARM_SECONDS * 1000);
+  const elections = await cluster.countElections();
   const fromMs = Date.now();
   // Each loop ends by itself, whatever happens to this process.
   const loops = Array.from({ length: LOOPS_PER_CPU * availableParallelism() }, () =>
@@ -40,6 +41,7 @@ export async function busyMachine({ program, quick }) {
       goal: '≤ 1 s',
       isMet: backMs <= 1000,
     },
+    { what: 'elections meanwhile', ours: `${await elections()}` },
   ];
 }
 
