@@ -56,6 +56,9 @@ class Scene {
   readonly entries = new Map<bigint, LoggedIntent>();
   readonly marks: Marks;
   readonly nonces = new NoncePool<NoncePair>();
+  /** Every pair of this signer that a request has named. */
+  readonly pairs: NoncePair[] = [];
+  readonly heights: ChainHeights;
   readonly release: ShareRelease;
   wallMs = 1_000_000;
   rawBytes: RawBytesPolicy = {};
@@ -69,21 +72,22 @@ class Scene {
 
   constructor(marks: readonly MarkRecord[] = []) {
     this.marks = new Marks(marks);
+    this.heights = new ChainHeights(
+      {
+        mark: () => this.marks.latest(CHAIN),
+        signed: () => undefined,
+        heightJump: () => DEFAULT_LIMITS.heightJump,
+        wallMs: () => this.wallMs,
+        monotonicMs: () => 0,
+        remember: () => {},
+      },
+      new Map([[CHAIN, beginBudget(marks[0]?.height ?? 0n, this.wallMs)]]),
+    );
     this.release = new ShareRelease({
       self: 2,
       frost,
       marks: this.marks,
-      heights: new ChainHeights(
-        {
-          mark: () => this.marks.latest(CHAIN),
-          signed: () => undefined,
-          heightJump: () => DEFAULT_LIMITS.heightJump,
-          wallMs: () => this.wallMs,
-          monotonicMs: () => 0,
-          remember: () => {},
-        },
-        new Map([[CHAIN, beginBudget(marks[0]?.height ?? 0n, this.wallMs)]]),
-      ),
+      heights: this.heights,
       nonces: this.nonces,
       points: (commitment, identifier) => frost.parseCommitment(commitment, identifier),
       chain: (chainId) =>
@@ -119,6 +123,7 @@ class Scene {
       };
       const [own] = this.nonces.issue(reservation, 1, 0, () => frost.generateNonces(share as never, random));
       if (own === undefined) throw new Error('no nonces');
+      this.pairs.push(own.pair);
       const bytes = (pair: NoncePair) => Uint8Array.of(...pair.commitment.hiding, ...pair.commitment.binding);
       return {
         extensionSignBytes: extension ?? new Uint8Array(),
@@ -427,6 +432,14 @@ describe('the first check', () => {
     expect(marked.marks.latest(CHAIN)?.height).toBe(102n);
   });
 
+  it('tells the height limit of each new mark, so that a pause is not counted twice', () => {
+    const marked = new Scene([scene.signed(vote(2n))]);
+    marked.wallMs += 60_000;
+    marked.intent(1n, vote(500n));
+    marked.synced(marked.request(1n));
+    expect(marked.heights.of(CHAIN).height).toBe(500n);
+  });
+
   it('lets nothing through once the epoch is sealed, and uses up no nonce', () => {
     scene.intent(1n, vote(1n));
     const request = scene.request(1n);
@@ -550,7 +563,7 @@ describe('the second check', () => {
     });
   });
 
-  it('leaves nothing to compute for a request that it refused', () => {
+  it('leaves no nonces and nothing to compute for a request that it refused', () => {
     scene.intent(1n, vote(1n));
     const pending = scene.ask(scene.request(1n));
     if ('kind' in pending) throw new Error(pending.reason);
@@ -558,6 +571,7 @@ describe('the second check', () => {
     scene.isClosed = true;
     expect(scene.release.release(pending)).toMatchObject({ kind: 'refused' });
     expect(() => scene.release.compute(pending)).not.toThrow();
+    expectWiped(scene.pairs);
   });
 
   it('holds back equal bytes until the first request is synced', () => {
@@ -692,11 +706,16 @@ describe('raw bytes', () => {
       reason: expect.stringMatching(/bad commitments.*signer 1/),
     });
     expect(scene.nonces.size()).toBe(0);
+    expectWiped(scene.pairs);
   });
 });
 
 function extension(height: bigint): Uint8Array {
   return encodeExtensionSignBytes({ height, round: 0, chainId: CHAIN, extension: Uint8Array.of(1) });
+}
+
+function expectWiped([pair]: readonly NoncePair[]): void {
+  expect(() => pair?.use(() => {})).toThrow('NONCE_USED');
 }
 
 function broken(): never {

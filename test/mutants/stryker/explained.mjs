@@ -54,6 +54,7 @@ export const EXPLAINED = {
       ['height === undefined || drafted === undefined', 'height === undefined && drafted === undefined'],
       ['height === undefined', 'false'],
       ['drafted === undefined', 'false'],
+      ['throw new Error(`impossible: \u0024{chain.chainId} has no height`);', ';'],
     ),
     because('Every machine puts the same text into the hash.', ["''", '"Stryker was here!"'], ["'pooled'", '""']),
     because('The chains come from the same homes in the same order on every machine.', [
