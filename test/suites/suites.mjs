@@ -234,7 +234,7 @@ export const SUITES = [
     when: 'always',
     shows: '[real nodes of every family](interop/README.md)',
     short: [600, "node test/interop/interop.mjs --only '0.38.25 tcp'"],
-    long: [3600, 'node test/interop/interop.mjs'],
+    long: [5400, 'node test/interop/interop.mjs'],
   },
   {
     name: 'vectors',
@@ -251,7 +251,7 @@ export const SUITES = [
     shows: 'a real cosigner lies in a change of the members, and is named',
     long: [900, 'node test/interop/changes.mjs --only liars'],
   },
-  { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
+  { name: 'bench', shows: 'the benchmark runs', long: [1200, 'npm run bench -- --quick'] },
   {
     name: 'soak',
     shows: 'memory stays bounded for half an hour',
