@@ -16,8 +16,7 @@ const CHECKED = 8;
 const HEIGHT_MS_MAX = 8000;
 
 export function recovery({ program, keep }) {
-  // It ends with a change of the members, which may cost a height only if blocks are shorter than this.
-  return onChain({ program, keep, commit: '2s', connect: dialled('tcp', rpcFlags) }, async (net, cluster) => {
+  return onChain({ program, keep, connect: dialled('tcp', rpcFlags) }, async (net, cluster) => {
     const [pass, backups] = ['pass', 'backups'].map((name) => join(cluster.directory, name));
     writeFileSync(pass, 'a passphrase for the backup\n', { mode: 0o600 });
     mkdirSync(backups);

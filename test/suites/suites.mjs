@@ -138,8 +138,7 @@ export const SUITES = [
   {
     name: 'chaos-sick',
     shows: '[one machine is sick for a minute](chaos/sick/README.md), on a real chain',
-    // Beside a second chain on two cores, a row misses blocks that its fault has not cost.
-    long: [7200, 'node test/chaos/sick/sick.mjs --known-failures'],
+    long: [5400, 'node test/chaos/sick/sick.mjs --jobs 2 --known-failures'],
   },
   {
     name: 'chaos-sick-of-5',
@@ -234,7 +233,7 @@ export const SUITES = [
     when: 'always',
     shows: '[real nodes of every family](interop/README.md)',
     short: [600, "node test/interop/interop.mjs --only '0.38.25 tcp'"],
-    long: [5400, 'node test/interop/interop.mjs'],
+    long: [3600, 'node test/interop/interop.mjs'],
   },
   {
     name: 'vectors',
@@ -251,7 +250,7 @@ export const SUITES = [
     shows: 'a real cosigner lies in a change of the members, and is named',
     long: [900, 'node test/interop/changes.mjs --only liars'],
   },
-  { name: 'bench', shows: 'the benchmark runs', long: [1200, 'npm run bench -- --quick'] },
+  { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
   {
     name: 'soak',
     shows: 'memory stays bounded for half an hour',
