@@ -61,7 +61,7 @@ const FAILURES_MAX = 5;
 
 if (flags.explain) await explain();
 else {
-  // The kinds share the workers, because a new worker spends its first hundred schedules mostly on compiling.
+  // The kinds share the workers, because a new worker is slower until V8 has compiled the core.
   const workers = Array.from({ length: flags.workers }, () => stopAtEnd(new WorkerProcess()));
   await simulate(workers, options, flags.schedules);
   for (const { schedules, ...kind } of flags['every-kind'] ? OTHER_KINDS : [])
@@ -84,7 +84,7 @@ async function simulate(workers, options, schedules) {
     workers.map(async (worker) => {
       while (hasMore()) {
         const from = next++;
-        const result = await worker.run({ from, to: next, options });
+        const result = await worker.run({ from, to: from + 1, options });
         for (const key of Object.keys(total)) total[key] += result[key];
         for (const [name, times] of result.tallies) tally.set(name, (tally.get(name) ?? 0) + times);
         failures.push(...result.failures);
