@@ -3,6 +3,7 @@
  */
 
 import { shellWord } from '@quorumsign/base';
+import { STEP_NUMBER } from '@quorumsign/sign-state';
 import { badEntryLines } from './bad-entries.js';
 import { type BlocksView, viewBlocks } from './blocks-view.js';
 import { hiderAmong, type Judged, judge } from './findings.js';
@@ -13,6 +14,7 @@ import { bestValidator, factLines } from './validator-view.js';
 import { groupBy, type Line } from './words.js';
 
 const SIGNATURES_MAX = 60;
+const STEPS: ReadonlyMap<string, number> = new Map(Object.entries(STEP_NUMBER));
 /** All cosigners have these kinds of warnings together. Each is shown once. */
 const SHARED_WARNINGS = [RPC_WARNING, 'reset', 'leader', 'peer', 'height', 'blocks', 'floor'];
 
@@ -235,7 +237,7 @@ function chainView(
     .flatMap(({ height, round, step }) =>
       height === null || round === null || step === null ? [] : [{ height, round, step }],
     )
-    .sort(byHeight);
+    .sort(highestFirst);
   const shown = viewBlocks(seen);
   const nodes = nodesByAddress(seen);
   const isUsed = isServed(seen);
@@ -255,8 +257,8 @@ function chainView(
   };
 }
 
-/** Highest first. Heights are decimal. */
-function byHeight(a: Signed, b: Signed): number {
-  const difference = BigInt(b.height) - BigInt(a.height) || BigInt(b.round - a.round);
-  return difference > 0n ? 1 : difference < 0n ? -1 : 0;
+/** Heights are decimal. Another cosigner may send any text as a step, which then counts as the lowest. */
+function highestFirst(a: Signed, b: Signed): number {
+  const stepOf = ({ step }: Signed): number => STEPS.get(step) ?? 0;
+  return Number(BigInt(b.height) - BigInt(a.height)) || b.round - a.round || stepOf(b) - stepOf(a);
 }

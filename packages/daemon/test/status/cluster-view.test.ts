@@ -32,6 +32,16 @@ describe('the view of the cluster', () => {
     ]);
   });
 
+  it.each([
+    ['prevote', 'precommit', 'precommit'],
+    ['prevote', 'proposal', 'prevote'],
+    ['no such step', 'proposal', 'proposal'],
+  ])('of a %s and a %s in one round, has the %s', (own, other, highest) => {
+    const at = (name: string, step: string) => ({ ...told(name), chains: [{ ...told(name).chains[0], step }] });
+    const view = viewCluster(at('alpha', own), [answer(at('beta', other))]);
+    expect(view.chains[0]?.signed?.step).toBe(highest);
+  });
+
   it('names the version of a cosigner that runs another one', () => {
     const view = viewCluster(told('alpha'), [
       answer(told('beta', { more: { version: '9.9.9' } })),
