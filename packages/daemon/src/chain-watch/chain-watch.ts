@@ -84,7 +84,7 @@ export interface ChainWatchEvents {
    * `isOld`: the block was made before the watch first saw the chain.
    */
   block(chainId: string, block: Block, isOld: boolean): void;
-  /** An endpoint of the chain has another height or state. */
+  /** An endpoint of the chain has another height or state, or the chain is not watched any more. */
   changed(chainId: string): void;
 }
 

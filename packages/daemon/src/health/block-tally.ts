@@ -21,7 +21,7 @@ interface Tally {
   run: { readonly length: number; readonly height: bigint } | undefined;
 }
 
-export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
+export class BlockTally implements Pick<ChainWatchEvents, 'block' | 'changed'> {
   readonly #watch: Pick<ChainWatch, 'view'>;
   readonly #tallies = new Map<string, Tally>();
 
@@ -35,6 +35,11 @@ export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
     if (!isOld) tally.counts[inclusion]++;
     const before = tally.run !== undefined && tally.run.height < height ? tally.run.length : 0;
     tally.run = inclusion === 'missed' ? { length: before + 1, height } : undefined;
+  }
+
+  /** A chain that is watched again may have another key, and the blocks in between are not known. */
+  changed(chainId: string): void {
+    if (this.#watch.view(chainId) === undefined) this.#tallies.delete(chainId);
   }
 
   /** @returns undefined for a chain without endpoints */

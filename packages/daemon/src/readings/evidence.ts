@@ -47,9 +47,12 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
   }
 
   changed(chainId: string): void {
-    const [view, lookBack] = [this.#watch.view(chainId), this.#lookBackOf(chainId)];
-    lookBack.polled(view?.endpoints ?? []);
-    this.#cosigner.heightsSeen(chainId, { ...readingsOf(view), coverage: lookBack.coverage });
+    const view = this.#watch.view(chainId);
+    // Without endpoints, this ends its searches.
+    this.#lookBackOf(chainId).polled(view?.endpoints ?? []);
+    // It may remember a halt, during which the core refuses no old height. No endpoint is left to end that.
+    if (view === undefined) this.#lookBacks.delete(chainId);
+    this.#cosigner.heightsSeen(chainId, { ...readingsOf(view), coverage: this.#lookBackOf(chainId).coverage });
     if (this.#haveAnswered(chainId)) this.#passOn(chainId);
   }
 

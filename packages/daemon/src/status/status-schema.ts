@@ -137,7 +137,7 @@ const onChain = z.object({
   blocks: z.string().transform((found) => found.slice(-STRIP_BLOCKS_MAX)),
   /** Up to `height`. A precommit for nil is no miss, because the chain counts it as present. */
   missedInARow: count,
-  /** Of the blocks that were made since this cosigner started. */
+  /** Of the blocks that were made since this cosigner began to watch the chain. */
   counts: z.object({ signed: count, nil: count, missed: count, outside: count }),
   endpoints: z.array(endpoint).max(LIST_MAX),
   /** Of the `m` in `blocks`, how many are blocks that many other validators missed too. */
