@@ -276,7 +276,7 @@ describe('what the SDK modules say', () => {
       all.filter((file) => imports(file).some((each) => pattern.test(each))).map((file) => basename(file));
     expect(importers(/\.\.\/cosmos-sdk\//)).toEqual(['validator-watch.ts']);
     // These start it, and put its report into the status.
-    expect(importers(/validator-watch/).sort()).toEqual(['list-services.ts', 'open-parts.ts', 'reports.ts']);
+    expect(importers(/validator-watch/).sort()).toEqual(['open-parts.ts', 'reports.ts', 'start-services.ts']);
   });
 });
 

@@ -20,10 +20,9 @@ import { createLogger } from './log/create-logger.js';
 import { openHome } from './open-home.js';
 import type { DaemonOptions } from './options.js';
 import { Hangups } from './reload/triggers.js';
-import { Lifecycle } from './services/lifecycle.js';
-import { listServices } from './services/list-services.js';
+import { LEFT_AFTER_FATAL, Lifecycle } from './services/lifecycle.js';
 import { openParts, type Startup } from './services/open-parts.js';
-import { LEFT_AFTER_FATAL, ORDER, type ServiceName } from './services/order.js';
+import { startServices } from './services/start-services.js';
 
 /** Only a timer keeps a process up that has nothing to do. */
 const PAUSED_POLL_MS = 60_000;
@@ -95,7 +94,7 @@ async function serve(
   stopRequested: Promise<string>,
 ): Promise<0 | FatalReason['exitCode']> {
   const { logger, context } = prepared;
-  const lifecycle = new Lifecycle<ServiceName>(ORDER);
+  const lifecycle = new Lifecycle();
   let stopReason = 'the start failed';
   let safetyStop: FatalReason | undefined;
   const note = (reason: FatalReason): FatalReason => {
@@ -106,7 +105,9 @@ async function serve(
   try {
     const { fatal } = await lifecycle.start(async () => {
       const parts = await openParts({ ...prepared, lifecycle, stopReason: () => stopReason });
-      return { services: listServices(parts, hangups), fatal: parts.cosigner.fatal.then(note) };
+      const fatal = parts.cosigner.fatal.then(note);
+      await startServices(parts, hangups);
+      return { fatal };
     });
     const ended = await Promise.race([fatal, stopRequested.then((signal) => ({ signal }))]);
     stopReason = 'signal' in ended ? ended.signal : ended.reason;

@@ -1,45 +1,41 @@
-/** Starts services one after the other, and stops them in an order of its own. */
+/** Keeps what a cosigner's process has opened or started, and stops it in order. */
 
-export interface Service {
-  readonly name: string;
-  start(): Promise<void> | void;
-  /** It is also called after a `start` that has failed, which may have done half of its work. */
-  stop(): Promise<void> | void;
-}
+/** The kinds of one step stop at the same time. The next step waits for all of them. */
+const STOP_STEPS = [
+  // No timer or signal may begin new work on a cosigner that stops.
+  ['trigger'],
+  // These are one step, so that a slow RPC thread cannot delay the hand-over of the leadership.
+  ['chain-reader', 'cosigner'],
+  // The cosigner needs these until it has stopped. The servers report on it for as long.
+  ['resource', 'report'],
+] as const;
 
-export interface Order<Name extends string> {
-  readonly start: readonly Name[];
-  /** The services of one step stop at the same time. The next step waits for all of them. */
-  readonly stop: readonly (readonly Name[])[];
-}
+type Kind = (typeof STOP_STEPS)[number][number];
+export type Stop = () => Promise<void> | void;
 
-export class Lifecycle<Name extends string> {
-  readonly #order: Order<Name>;
-  readonly #running = new Map<Name, Pick<Service, 'stop'>>();
+/**
+ * A cosigner that has stopped for safety must not act again, not even to stop in order. What it uses
+ * stays open, and the store stays locked. The caller ends the process, which closes all of it.
+ */
+export const LEFT_AFTER_FATAL: readonly Kind[] = ['cosigner', 'resource'];
+
+export class Lifecycle {
+  readonly #stops = new Map<Kind, Stop[]>();
   #stopped: Promise<void> | undefined;
 
-  constructor(order: Order<Name>) {
-    this.#order = order;
-  }
-
-  /** Takes over something that is open already, because the services are built from it. */
-  adopt(name: Name, stop: Service['stop']): void {
-    this.#running.set(name, { stop });
+  /** Call it before a start that can fail when it has done half of its work. */
+  adopt(kind: Kind, stop: Stop): void {
+    this.#stops.getOrInsert(kind, []).push(stop);
   }
 
   /**
-   * Builds the services and starts them. If either fails, it stops all that it has.
+   * If `begin` fails, it stops all that was adopted until then.
    *
    * @throws the first error
    */
-  async start<Built extends { readonly services: readonly Service[] }>(build: () => Promise<Built>): Promise<Built> {
+  async start<Begun>(begin: () => Promise<Begun>): Promise<Begun> {
     try {
-      const built = await build();
-      for (const [name, service] of this.#inOrder(built.services)) {
-        this.#running.set(name, service);
-        await service.start();
-      }
-      return built;
+      return await begin();
     } catch (error) {
       // The operator needs the cause, and not an error that follows from it.
       await Promise.allSettled([this.stop()]);
@@ -48,45 +44,22 @@ export class Lifecycle<Name extends string> {
   }
 
   /**
-   * Stops each service once, also if another one fails. Call it after `start` has ended.
+   * Stops each part once, also if another one fails. Call it after `start` has ended.
    *
    * @throws the first error, when all have had their turn
    */
-  stop(except: readonly Name[] = []): Promise<void> {
+  stop(except: readonly Kind[] = []): Promise<void> {
     this.#stopped ??= this.#stopAll(except);
     return this.#stopped;
   }
 
-  #inOrder(services: readonly Service[]): [Name, Service][] {
-    const { start, stop } = this.#order;
-    if (services.length > start.length) throw new Error('a service has no place in the start order');
-    return start.map((name) => {
-      const service = services.find((each) => each.name === name);
-      if (service === undefined) throw new Error(`the service ${name} is missing`);
-      if (!stop.flat().includes(name)) throw new Error(`the service ${name} has no place in the stop order`);
-      return [name, service];
-    });
-  }
-
-  async #stopAll(except: readonly Name[]): Promise<void> {
+  async #stopAll(except: readonly Kind[]): Promise<void> {
     const results: PromiseSettledResult<void>[] = [];
-    for (const step of this.#order.stop) {
-      const due = step.filter((name) => !except.includes(name));
-      results.push(...(await Promise.allSettled(due.map(async (name) => this.#running.get(name)?.stop()))));
+    for (const step of STOP_STEPS) {
+      const due = step.filter((kind) => !except.includes(kind)).flatMap((kind) => this.#stops.get(kind) ?? []);
+      results.push(...(await Promise.allSettled(due.map(async (stop) => stop()))));
     }
     const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
   }
-}
-
-/** @param begin - starts the work, and returns the function that ends it */
-export function serviceOf(name: string, begin: () => Promise<Service['stop']> | Service['stop']): Service {
-  let end: Service['stop'] | undefined;
-  return {
-    name,
-    start: async () => {
-      end = await begin();
-    },
-    stop: () => end?.(),
-  };
 }

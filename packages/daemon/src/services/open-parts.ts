@@ -40,14 +40,13 @@ import { createMetrics, type Metrics } from '../status/metrics.js';
 import { createReports, type Reporting, type Reports } from '../status/reports.js';
 import { CosignerHooks } from './cosigner-hooks.js';
 import type { Lifecycle } from './lifecycle.js';
-import type { ServiceName } from './order.js';
 
 /** What the process has when its home is open. */
 export interface Startup {
   readonly options: DaemonOptions;
   readonly context: DaemonContext;
   readonly logger: Logger;
-  readonly lifecycle: Lifecycle<ServiceName>;
+  readonly lifecycle: Lifecycle;
   /** With the chains that have proved to be bad. */
   readonly listed: Config;
   readonly configText: string;
@@ -113,7 +112,7 @@ async function openBase(startup: Startup): Promise<BaseParts> {
   const { context, logger, lifecycle, listed, bad } = startup;
   const { home, version } = startup.options;
   const { frost, store, shares, tls } = startup.opened;
-  lifecycle.adopt('store', () => store.close());
+  lifecycle.adopt('resource', () => store.close());
   const config = bad.without(listed);
   const problems = new ChainProblems(logger);
   problems.set(bad.all);
@@ -127,7 +126,7 @@ async function openBase(startup: Startup): Promise<BaseParts> {
   const known = [...listed.chains, ...bad.all, ...(latest?.chains ?? [])];
   const history = await openHistory(home, config, logger, context, known);
   history.add({ kind: 'process', what: 'started', text: version });
-  lifecycle.adopt('history', () => {
+  lifecycle.adopt('report', () => {
     history.add({ kind: 'process', what: 'stopped', text: startup.stopReason() });
     return history.close();
   });
@@ -136,7 +135,7 @@ async function openBase(startup: Startup): Promise<BaseParts> {
   const silence = new SilenceWatch(config.chains, { logger, clock: systemClock, now });
   await silence.recall(homePaths(home).history);
   const names = openNames(context, logger);
-  lifecycle.adopt('resolver', () => names.close());
+  lifecycle.adopt('resource', () => names.close());
   const homeIdentity = (): string | undefined => shares.files.homeKey()?.identity;
   const recall = new Recall((chains) => history.signedAbove(store, { chains }), logger);
   await recall.ask(latest?.chains ?? []);
@@ -163,7 +162,7 @@ async function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosi
   const file = base.options.raftTrace;
   const traceEnded = (reason: string): void => logger.warn({ file, reason }, "Raft's trace ends here");
   const trace = file === undefined ? undefined : openRaftTrace(file, traceEnded);
-  base.lifecycle.adopt('raft-trace', () => trace?.close());
+  base.lifecycle.adopt('resource', () => trace?.close());
   const fault = await fileSystemFault(base.options.home);
   return await base.context.createCosigner(base.opened.cosigner, {
     ...hooks.deps,
