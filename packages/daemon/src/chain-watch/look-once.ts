@@ -1,11 +1,26 @@
-/** One look at some endpoints, for a command that runs without a cosigner. */
+/** Watches some endpoints for a moment, for a command that runs without a cosigner. */
 
 import { silentLogger, systemClock } from '@quorumsign/base';
-import type { AddressBook } from '@quorumsign/net/dial';
-import type { ChainView, SeenPrecommit, WatchedChain } from './chain-watch.js';
+import { type HomeContext, type Names, openNames } from '@quorumsign/home';
+import type { ChainView, ChainWatchEvents, SeenPrecommit, WatchedChain } from './chain-watch.js';
 import { RpcWatch } from './rpc-watch.js';
 
 const LOOK_MS_MAX = 12_000;
+
+/** It has a resolver of its own, which `await using` ends with it. */
+export class CommandWatch extends RpcWatch implements AsyncDisposable {
+  readonly #names: Names;
+
+  constructor(context: Pick<HomeContext, 'environment'>, precommit: ChainWatchEvents['precommit']) {
+    const names = openNames(context);
+    super({ clock: systemClock, logger: silentLogger, addressBook: names.addressBook, events: { precommit } });
+    this.#names = names;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop().finally(this.#names.close);
+  }
+}
 
 export interface Look {
   /** Of the chains that have endpoints. An endpoint that is too slow for the look is `unknown`. */
@@ -16,16 +31,12 @@ export interface Look {
 
 export async function lookOnce(
   chains: readonly WatchedChain[],
-  { addressBook, msMax = LOOK_MS_MAX }: { readonly addressBook: AddressBook; readonly msMax?: number },
+  context: Pick<HomeContext, 'environment'>,
+  msMax: number = LOOK_MS_MAX,
 ): Promise<Look> {
   const precommits: SeenPrecommit[] = [];
-  const events = { precommit: (seen: SeenPrecommit) => void precommits.push(seen) };
-  const watch = new RpcWatch({ clock: systemClock, logger: silentLogger, addressBook, events });
-  try {
-    watch.set(chains);
-    await watch.firstLook(msMax);
-    return { views: chains.flatMap(({ chainId }) => watch.view(chainId) ?? []), precommits };
-  } finally {
-    await watch.stop();
-  }
+  await using watch = new CommandWatch(context, (seen) => precommits.push(seen));
+  watch.set(chains);
+  await watch.firstLook(msMax);
+  return { views: chains.flatMap(({ chainId }) => watch.view(chainId) ?? []), precommits };
 }

@@ -2,7 +2,7 @@
 
 import { refused } from '@quorumsign/base';
 import { askGate, type Claim, chainEvidence, type Evidence, refusalText, warningText } from '@quorumsign/core';
-import { createVerifier, openNames, readEndpoints } from '@quorumsign/home';
+import { createVerifier, readEndpoints } from '@quorumsign/home';
 import { compareHrs, parseSignBytes } from '@quorumsign/sign-state';
 import { lookOnce } from '../chain-watch/look-once.js';
 import type { DaemonContext } from '../context.js';
@@ -42,9 +42,8 @@ async function look(
   context: Pick<DaemonContext, 'environment'>,
 ): Promise<Evidence> {
   const endpoints = await readEndpoints('.', { rpc: rpc.map((url) => ({ url })) });
-  const { addressBook, close } = openNames(context);
   const chains = [{ chainId, endpoints, publicKeys: [publicKey] }];
-  const { views, precommits } = await lookOnce(chains, { addressBook, msMax: LOOK_MS_MAX }).finally(close);
+  const { views, precommits } = await lookOnce(chains, context, LOOK_MS_MAX);
   const [view] = views;
   const live = chainEvidence(readingsOf(view));
   // A signature far above the live endpoints is from before the chain began again.

@@ -1,11 +1,11 @@
 /** Reads the heights for a recovery from the chains, while no cosigner runs. */
 
-import { systemClock as clock, silentLogger } from '@quorumsign/base';
+import { systemClock as clock } from '@quorumsign/base';
 import { liveHeights } from '@quorumsign/core';
-import { type Config, openNames, readEndpoints } from '@quorumsign/home';
+import { type Config, readEndpoints } from '@quorumsign/home';
 import { parseSignBytes } from '@quorumsign/sign-state';
 import type { SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
-import { RpcWatch } from '../chain-watch/rpc-watch.js';
+import { CommandWatch } from '../chain-watch/look-once.js';
 import type { DaemonContext } from '../context.js';
 import { awaitQuiet, type NoQuiet, type QuietDeps } from '../readings/await-quiet.js';
 import { readingsOf } from '../readings/live-readings.js';
@@ -42,31 +42,25 @@ export async function readChainHeights(
     signed.set(chainId, all.sort((a, b) => Number(b.height - a.height)).slice(0, SIGNED_MAX));
   };
   const startMs = context.now().getTime();
-  const names = openNames(context);
-  const watch = new RpcWatch({ clock, logger: silentLogger, addressBook: names.addressBook, events: { precommit } });
-  try {
-    watch.set(chains);
-    return await Promise.all(
-      chains.map(async ({ chainId }) => {
-        const lastSigned: QuietDeps['lastSigned'] = () => {
-          // An old signature above the live endpoints is from before the chain began again.
-          const reach = liveHeights(readingsOf(watch.view(chainId)))?.reach;
-          return signed.get(chainId)?.find(({ height, timeMs }) => timeMs >= startMs || height <= (reach ?? height));
-        };
-        return {
-          chainId,
-          found: await awaitQuiet(chainId, {
-            watch,
-            clock,
-            now: () => context.now(),
-            lastSigned,
-            liveMsMax: LIVE_MS_MAX,
-          }),
-        };
-      }),
-    );
-  } finally {
-    await watch.stop();
-    names.close();
-  }
+  await using watch = new CommandWatch(context, precommit);
+  watch.set(chains);
+  return await Promise.all(
+    chains.map(async ({ chainId }) => {
+      const lastSigned: QuietDeps['lastSigned'] = () => {
+        // An old signature above the live endpoints is from before the chain began again.
+        const reach = liveHeights(readingsOf(watch.view(chainId)))?.reach;
+        return signed.get(chainId)?.find(({ height, timeMs }) => timeMs >= startMs || height <= (reach ?? height));
+      };
+      return {
+        chainId,
+        found: await awaitQuiet(chainId, {
+          watch,
+          clock,
+          now: () => context.now(),
+          lastSigned,
+          liveMsMax: LIVE_MS_MAX,
+        }),
+      };
+    }),
+  );
 }

@@ -1,7 +1,7 @@
 /** One look at the chains of a recovery, as evidence against its heights. */
 
 import { chainEvidence, type DatedHeight, type HomeKnowledge, type ResetEvidence } from '@quorumsign/core';
-import { type HomeContext, openNames, type RecoveringHome, readEndpoints } from '@quorumsign/home';
+import { type HomeContext, type RecoveringHome, readEndpoints } from '@quorumsign/home';
 import { chainOfKeyId, parseSignBytes } from '@quorumsign/sign-state';
 import type { SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
 import { lookOnce } from '../chain-watch/look-once.js';
@@ -23,8 +23,7 @@ export async function lookAtChains(
     if (endpoints) chains.push({ chainId: chain.chainId, endpoints, publicKeys: keysInHomes(chain.chainId, homes) });
   }
   if (chains.length === 0) return new Map();
-  const { addressBook, close } = openNames(context);
-  const { views, precommits } = await lookOnce(chains, { addressBook, msMax: LOOK_MS_MAX }).finally(close);
+  const { views, precommits } = await lookOnce(chains, context, LOOK_MS_MAX);
   return new Map(
     views.map((view) => {
       const votes = precommits.filter(({ chainId }) => chainId === view.chainId).map(datedVote);

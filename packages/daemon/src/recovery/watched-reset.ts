@@ -4,11 +4,10 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { systemClock as clock, silentLogger } from '@quorumsign/base';
+import { systemClock as clock } from '@quorumsign/base';
 import { chainEvidence, type DatedHeight, type ResetEvidence, type ResetVerdict } from '@quorumsign/core';
-import { openNames } from '@quorumsign/home';
-import type { ChainWatch, SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
-import { RpcWatch } from '../chain-watch/rpc-watch.js';
+import type { ChainWatch, WatchedChain } from '../chain-watch/chain-watch.js';
+import { CommandWatch } from '../chain-watch/look-once.js';
 import type { DaemonContext } from '../context.js';
 import { readingsOf } from '../readings/live-readings.js';
 import { datedVote, LOOK_MS_MAX } from './shown-chains.js';
@@ -33,34 +32,27 @@ export async function watchReset(
 ): Promise<ResetVerdict | undefined> {
   const { chainId } = chain;
   const seen: DatedHeight[] = [];
-  const events = { precommit: (each: SeenPrecommit): void => void seen.push(datedVote(each)) };
-  const names = openNames(context);
-  const watch = new RpcWatch({ clock, logger: silentLogger, addressBook: names.addressBook, events });
-  try {
-    watch.set([chain]);
-    await watch.firstLook(LOOK_MS_MAX);
-    const view = watch.view(chainId);
-    const farAbove = chainEvidence(readingsOf(view))?.farAbove;
-    // One that is far behind is stale too, and still advances.
-    const usable = (view?.endpoints ?? []).filter(({ state }) => state === 'live' || state === 'stale');
-    const verdicts = await Promise.all(
-      usable.map(async ({ name, height: tip = 0n }) => {
-        const votes = seen.filter(({ height }) => height <= tip + 1n && height > tip - NEAR_HEIGHTS);
-        const verdict = plan({ tip, farAbove, votes });
-        if (verdict.kind === 'plan') return undefined;
-        const { refusal } = verdict;
-        if (refusal.code === 'CHAIN_GOES_ON' && refusal.height > 1n && refusal.height <= tip) {
-          const header = await watch.readCommit(chainId, name, refusal.height - 1n);
-          if ('height' in header && plan({ tip, farAbove, votes, header }).kind === 'plan') return undefined;
-        }
-        return (await advances(watch, { chainId, name, tip })) ? verdict : undefined;
-      }),
-    );
-    return verdicts.find((each) => each !== undefined);
-  } finally {
-    await watch.stop();
-    names.close();
-  }
+  await using watch = new CommandWatch(context, (each) => seen.push(datedVote(each)));
+  watch.set([chain]);
+  await watch.firstLook(LOOK_MS_MAX);
+  const view = watch.view(chainId);
+  const farAbove = chainEvidence(readingsOf(view))?.farAbove;
+  // One that is far behind is stale too, and still advances.
+  const usable = (view?.endpoints ?? []).filter(({ state }) => state === 'live' || state === 'stale');
+  const verdicts = await Promise.all(
+    usable.map(async ({ name, height: tip = 0n }) => {
+      const votes = seen.filter(({ height }) => height <= tip + 1n && height > tip - NEAR_HEIGHTS);
+      const verdict = plan({ tip, farAbove, votes });
+      if (verdict.kind === 'plan') return undefined;
+      const { refusal } = verdict;
+      if (refusal.code === 'CHAIN_GOES_ON' && refusal.height > 1n && refusal.height <= tip) {
+        const header = await watch.readCommit(chainId, name, refusal.height - 1n);
+        if ('height' in header && plan({ tip, farAbove, votes, header }).kind === 'plan') return undefined;
+      }
+      return (await advances(watch, { chainId, name, tip })) ? verdict : undefined;
+    }),
+  );
+  return verdicts.find((each) => each !== undefined);
 }
 
 async function advances(

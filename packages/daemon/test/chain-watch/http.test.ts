@@ -255,7 +255,7 @@ describe('the watch', () => {
   it('can look once', async () => {
     const { url, chain } = await serve();
     const chains = [{ chainId: chain.chainId, endpoints: [endpointOf(url)], publicKeys: [chain.publicKey] }];
-    const { views, precommits } = await lookOnce(chains, { addressBook, msMax: 60_000 });
+    const { views, precommits } = await lookOnce(chains, { environment: {} }, 60_000);
     expect(views).toMatchObject([{ isActive: true, endpoints: [{ height: 30n }] }]);
     expect(precommits).toHaveLength(21);
   });

@@ -110,8 +110,7 @@ async function endpoints(facts: HomeFacts): Promise<Found[]> {
     if (read.length > 0) chains.push({ chainId: chain.chainId, endpoints: read, publicKeys: [] });
   }
   if (chains.length === 0) return [];
-  const names = openNames(facts);
-  const { views } = await lookOnce(chains, names).finally(names.close);
+  const { views } = await lookOnce(chains, facts);
   return views.flatMap(({ chainId, endpoints: seen }) =>
     seen.map(({ name: subject, state, height, problem }) =>
       state === 'live' && problem === undefined
