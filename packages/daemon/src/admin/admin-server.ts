@@ -9,7 +9,7 @@
 
 import { chmod } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { isProblem, messageOf, Problem } from '@quorumsign/base';
+import { isProblem, messageOf } from '@quorumsign/base';
 import {
   checkAdminVersion,
   createBoundedServer,
@@ -31,6 +31,7 @@ import type { StatusJson } from '../status/status-schema.js';
 export type Route = (body: unknown, gone: AbortSignal, givenMs: number) => Promise<unknown>;
 
 export interface AdminServerOptions {
+  /** `openHome` has checked its length, because the system would cut a long path silently. */
   readonly socketPath: string;
   /** For `GET /status`. */
   readonly status: () => StatusJson;
@@ -40,8 +41,6 @@ export interface AdminServerOptions {
 
 /** The longest request body. The change of epoch of the largest cluster fits, in base64. */
 export const BODY_BYTES_MAX: number = 1024 * 1024;
-/** `sun_path` of Linux has 108 bytes, with its final zero. A longer path would be cut silently. */
-const SOCKET_PATH_BYTES_MAX = 107;
 
 interface Answer {
   readonly status: number;
@@ -55,13 +54,6 @@ interface Answer {
  */
 export async function createAdminServer(options: AdminServerOptions): Promise<RunningServer> {
   const { socketPath } = options;
-  if (Buffer.byteLength(socketPath) > SOCKET_PATH_BYTES_MAX) {
-    const reason = `a path longer than ${SOCKET_PATH_BYTES_MAX} bytes (use a shorter --home)`;
-    throw new Problem(
-      'LISTEN_FAILED',
-      `cannot listen on ${socketPath}: ${reason}; free that address or configure another`,
-    );
-  }
   const server = createBoundedServer((request, response) => {
     void respond(options, request, response);
   });

@@ -173,14 +173,11 @@ describe('admin socket', () => {
     expect([...new Set(long)]).toEqual([30_000, 600_000]);
   });
 
-  it('LISTEN_FAILED: a path that is too long, or a socket that exists', async () => {
+  it('LISTEN_FAILED: a socket that exists', async () => {
     const options = {
       status: sampleStatus,
     };
     const expected = { code: 'LISTEN_FAILED' };
-    await expect(createAdminServer({ ...options, socketPath: join(directory, 'x'.repeat(108)) })).rejects.toMatchObject(
-      expected,
-    );
     await serve();
     await expect(createAdminServer({ ...options, socketPath })).rejects.toMatchObject(expected);
   });
