@@ -1,5 +1,7 @@
 /** The SDK's rule for downtime: `HandleValidatorSignature` in x/slashing/keeper/infractions.go. */
 
+import type { Block } from '../chain-watch/chain-watch.js';
+
 /** The SDK's decimals have 18 places. */
 export const ONE = 10n ** 18n;
 /** The rate of misses is that of so many blocks. */
@@ -25,11 +27,6 @@ export interface Downtime {
   readonly counted: bigint;
 }
 
-export interface SeenBlock {
-  readonly height: bigint;
-  readonly inclusion: 'signed' | 'nil' | 'missed' | 'outside';
-}
-
 /** The SDK rounds a half to the even number. */
 export function downtimeRule(window: bigint, signedFractionMin: bigint): DowntimeRule {
   const whole = (window * signedFractionMin) / ONE;
@@ -47,7 +44,7 @@ export function downtimeRule(window: bigint, signedFractionMin: bigint): Downtim
 export function blocksUntilJail(
   { window, missedMax }: DowntimeRule,
   { height, missed, startHeight, counted }: Downtime,
-  blocks: readonly SeenBlock[],
+  blocks: readonly Block[],
 ): number | undefined {
   const uncounted = blocks.filter((block) => block.height >= height);
   // The first window only delays the jailing. Its misses count, even if the validator signs again.
@@ -60,13 +57,13 @@ export function blocksUntilJail(
   return needed > window ? undefined : Math.max(graceLeft, needed);
 }
 
-function missRate(blocks: readonly SeenBlock[]): number {
+function missRate(blocks: readonly Block[]): number {
   const recent = blocks.slice(-RATE_BLOCKS);
   if (missesIn(recent) < MISSES_MIN || missesIn(recent.slice(-RECOVERED_BLOCKS)) === 0) return 0;
   return missesIn(recent.slice(-MISSES_MIN)) === MISSES_MIN ? 1 : missesIn(recent) / recent.length;
 }
 
 /** The chain counts a precommit for nil as present. */
-function missesIn(blocks: readonly SeenBlock[]): number {
+function missesIn(blocks: readonly Block[]): number {
   return blocks.filter(({ inclusion }) => inclusion === 'missed').length;
 }

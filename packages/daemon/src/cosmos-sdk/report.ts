@@ -1,17 +1,9 @@
 /** Puts the last reading of the modules together with the blocks that were seen since. */
 
+import type { ChainView } from '../chain-watch/chain-watch.js';
 import type { ChainJson } from '../status/status-schema.js';
-import { blocksUntilJail, type DowntimeRule, type SeenBlock } from './downtime.js';
+import { blocksUntilJail, type DowntimeRule } from './downtime.js';
 import type { Fact, Plan, SigningInfo, Staking } from './modules.js';
-
-/** What the chain's blocks show. A `ChainView` of the chain watch fits. */
-export interface ChainReading {
-  readonly endpoints: readonly { readonly state: string; readonly height: bigint | undefined }[];
-  readonly blockMs: number | undefined;
-  /** Oldest first. */
-  readonly blocks: readonly SeenBlock[];
-  readonly isActive: boolean | undefined;
-}
 
 /** Each part is undefined if it cannot be read. */
 export interface ModulesReading {
@@ -24,7 +16,7 @@ export interface ModulesReading {
 
 export type ValidatorReport = NonNullable<ChainJson['validator']>;
 
-export function reportOf(reading: ModulesReading, shown: ChainReading): ValidatorReport {
+export function reportOf(reading: ModulesReading, shown: ChainView): ValidatorReport {
   const [staking, info, plan] = [reading.staking?.value, reading.info?.value, reading.plan?.value];
   const state = stateOf(reading, shown);
   return {
@@ -38,7 +30,7 @@ export function reportOf(reading: ModulesReading, shown: ChainReading): Validato
   };
 }
 
-function stateOf(reading: ModulesReading, { isActive, blocks }: ChainReading): ValidatorReport['state'] {
+function stateOf(reading: ModulesReading, { isActive, blocks }: ChainView): ValidatorReport['state'] {
   const [staking, info] = [reading.staking?.value, reading.info?.value];
   if (info?.isTombstoned) return 'tombstoned';
   // A jailing for downtime sets the time and clears the count, which rises only in the active set.
@@ -57,7 +49,7 @@ function stateOf(reading: ModulesReading, { isActive, blocks }: ChainReading): V
   return reading.staking !== undefined && !staking && !info ? 'unregistered' : 'unknown';
 }
 
-function slashingOf(reading: ModulesReading, shown: ChainReading, isActive: boolean): ValidatorReport['slashing'] {
+function slashingOf(reading: ModulesReading, shown: ChainView, isActive: boolean): ValidatorReport['slashing'] {
   const [rule, info] = [reading.rule, reading.info?.value];
   if (rule === undefined || info === undefined) return null;
   const isCounted = isActive && shown.endpoints.some(({ state }) => state === 'live');

@@ -7,6 +7,7 @@
 
 import { type Clock, isProblem, type Problem } from '@quorumsign/base';
 import { maxHeight } from '@quorumsign/sign-state';
+import type { ChainView } from '../chain-watch/chain-watch.js';
 import type { DowntimeRule } from './downtime.js';
 import {
   type Fact,
@@ -19,7 +20,7 @@ import {
   type Staking,
 } from './modules.js';
 import type { Request } from './query.js';
-import { type ChainReading, type ModulesReading, reportOf, type ValidatorReport } from './report.js';
+import { type ModulesReading, reportOf, type ValidatorReport } from './report.js';
 
 const USUAL_MS = 60_000;
 /** While the blocks show that the last reading is out of date. */
@@ -61,12 +62,12 @@ export class ValidatorReader {
    * @param keys - the key that signs, and then the other one of a rotation
    * @returns undefined on a chain without the modules, and while nothing recent is known
    */
-  report(keys: readonly Uint8Array[], shown: ChainReading): ValidatorReport | undefined {
+  report(keys: readonly Uint8Array[], shown: ChainView): ValidatorReport | undefined {
     const kept = this.#recent(keys);
     return kept && reportOf(kept, shown);
   }
 
-  isDue(keys: readonly Uint8Array[], { endpoints, blocks, isActive }: ChainReading): boolean {
+  isDue(keys: readonly Uint8Array[], { endpoints, blocks, isActive }: ChainView): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs < this.#notBeforeMs || keys.length === 0) return false;
     if (!endpoints.some(({ state, height }) => height && (state === 'live' || state === 'stale'))) return false;
@@ -80,7 +81,7 @@ export class ValidatorReader {
   }
 
   /** @returns the reason, if no record of the validator could be read */
-  async read(keys: readonly Uint8Array[], shown: ChainReading): Promise<string | undefined> {
+  async read(keys: readonly Uint8Array[], shown: ChainView): Promise<string | undefined> {
     this.#notBeforeMs = Number.POSITIVE_INFINITY;
     let waitMs = URGENT_MS;
     try {
@@ -140,7 +141,7 @@ export class ValidatorReader {
   /** What cannot be read stays as it was, and its error is added to `errors`. */
   async #readFacts(
     keys: readonly Uint8Array[],
-    shown: ChainReading,
+    shown: ChainView,
     atMs: number,
     errors: Problem[],
   ): Promise<Kept | undefined> {
@@ -163,7 +164,7 @@ export class ValidatorReader {
     return best && { ...best, plan, atMs, wasActive: shown.isActive };
   }
 
-  #heightMin(keys: readonly Uint8Array[], { endpoints }: ChainReading): bigint {
+  #heightMin(keys: readonly Uint8Array[], { endpoints }: ChainView): bigint {
     const live = endpoints.filter(({ state }) => state === 'live');
     const telling = live.length > 0 ? live : endpoints.filter(({ state }) => state !== 'other-chain');
     const tip = maxHeight(1n, ...telling.map(({ height }) => height));

@@ -1,7 +1,7 @@
 /** The modules of a chain in memory, and a reader of them whose clock the test moves. */
 
 import { createHash } from 'node:crypto';
-import type { SeenBlock } from '../../src/cosmos-sdk/downtime.js';
+import type { Block, ChainView } from '../../src/chain-watch/chain-watch.js';
 import {
   QueryCurrentPlanResponse,
   QueryParamsResponse,
@@ -9,7 +9,7 @@ import {
   ValidatorSigningInfo,
 } from '../../src/cosmos-sdk/gen/cosmos-sdk/modules.js';
 import type { Request } from '../../src/cosmos-sdk/query.js';
-import type { ChainReading, ValidatorReport } from '../../src/cosmos-sdk/report.js';
+import type { ValidatorReport } from '../../src/cosmos-sdk/report.js';
 import { ValidatorReader } from '../../src/cosmos-sdk/validator-reader.js';
 
 export const keyOf = (index: number): Buffer => createHash('sha256').update(`${index}`).digest();
@@ -73,14 +73,15 @@ export class SdkChain {
     return this.#reader.report(this.keys, this.#sight());
   }
 
-  #sight(): ChainReading {
+  #sight(): ChainView {
     const blocks = [...this.strip].map(
-      (letter, at): SeenBlock => ({
+      (letter, at): Block => ({
         height: this.height - BigInt(this.strip.length - at),
         inclusion: INCLUSIONS[letter as 's'],
       }),
     );
-    return { endpoints: [{ state: 'live', height: this.height }], blockMs: 1000, blocks, isActive: this.isActive };
+    const endpoint = { name: 'rpc', state: 'live', height: this.height, ageMs: 0, problem: undefined } as const;
+    return { chainId: 'sdk-1', endpoints: [endpoint], blockMs: 1000, blocks, isActive: this.isActive };
   }
 
   #answer(path: string, data: string): object {
