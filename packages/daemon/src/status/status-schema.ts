@@ -47,7 +47,7 @@ const peer = z.object({
   name: text,
   connected: z.boolean(),
   rttMs: z.number().nullable(),
-  fenced: z.boolean().default(false),
+  fenced: z.boolean(),
   lastError: text.optional(),
 });
 
@@ -218,7 +218,7 @@ const rotation = z.object({
 const chain = z.object({
   chainId: text,
   /** Base64; null while the cosigner is in no epoch. */
-  publicKey: text.nullable().default(null),
+  publicKey: text.nullable(),
   /** Upper-case hex. */
   address: text.nullable(),
   /** Absent unless the chain has a next key. */
@@ -227,7 +227,7 @@ const chain = z.object({
   round: z.int().nullable(),
   step: text.nullable(),
   nodes: z.array(node).max(LIST_MAX),
-  nonces: z.number().default(0),
+  nonces: z.number(),
   /** Absent unless its entry has one. */
   priority: text.optional(),
   /** Absent unless the chain was reset. */
@@ -321,14 +321,13 @@ const finding = z.object({
   stops: z.boolean().optional(),
 });
 
-/** Some fields have defaults, because the first build of 0.1.0 (commit 3d3ecd5) does not send them. */
 export const statusSchema = z.object({
   cluster: text,
   cosigner: text,
-  version: text.default(''),
+  version: text,
   ready: z.boolean(),
   /** Why it is not ready, in words. Null when it is ready. */
-  unready: text.nullable().default(null),
+  unready: text.nullable(),
   role: text,
   leader: text.nullable(),
   term: z.number(),
@@ -342,14 +341,14 @@ export const statusSchema = z.object({
   sick: z.array(sick).optional(),
   /** Who can sign its chains, by its view. Absent in no epoch. */
   signers: signers.optional(),
-  epoch: z.number().default(0),
+  epoch: z.number(),
   peers: z.array(peer).max(LIST_MAX),
   chains: z.array(chain),
   badChains: z.array(badChain).optional(),
-  recent: recent.default({ signatures: [], leaders: [] }),
+  recent,
   /** Absent while there is no key. */
   backup: backup.optional(),
-  warnings: z.array(warning).default([]),
+  warnings: z.array(warning),
   /** The worst first. Absent in the answer to another cosigner. */
   findings: z.array(finding).optional(),
 });
