@@ -118,7 +118,7 @@ describe('state reset', () => {
       /you typed "on", not one; nothing was changed/,
     ],
     ['the number is missing', 'one', ['one', '--yes'], 2, /required option '--reset-number/],
-    ['the number is none', 'one', ['one', '--reset-number', 'x'], 2, /--reset-number: expected a number/],
+    ['the number is none', 'one', ['one', '--reset-number', 'x'], 2, /--reset-number: expected a whole number/],
     ['the number is too far', 'one', ['one', '--reset-number', '5'], 1, /members change --renew alpha/],
     [
       'the chain is not there',

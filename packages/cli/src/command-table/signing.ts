@@ -91,6 +91,7 @@ export const SIGNING_ROWS = [
       acceptFloor: ACCEPT_FLOOR,
     },
     handler: async () => (await import('../commands/state-reset.js')).stateReset,
+    prepare: async () => (await import('../commands/state-reset.js')).checkReset,
     act: 'wakes',
     where: 'own',
     risk: ({ chainId, resetNumber }) =>

@@ -8,6 +8,8 @@ import { parseDurationMs } from '@quorumsign/home';
  *
  * @returns undefined if the flag was not given. @throws Problem `USAGE`
  */
+export function wholeNumber(flag: string, text: string): number;
+export function wholeNumber(flag: string, text: string | undefined): number | undefined;
 export function wholeNumber(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (/^[0-9]{1,9}$/.test(text)) return Number(text);

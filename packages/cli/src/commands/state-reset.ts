@@ -1,6 +1,6 @@
 /** `state reset`: a chain begins again under the same id. This file has the flags, the question and the words. */
 
-import { type Problem, refused, usageError } from '@quorumsign/base';
+import { type Problem, refused } from '@quorumsign/base';
 import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/core';
 import { resetChain } from '@quorumsign/daemon';
 import { type Config, findResetTarget, parseHeight } from '@quorumsign/home';
@@ -8,7 +8,12 @@ import type { CommandAnswer } from '../answer.js';
 import type { Input } from '../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../context.js';
 import { confirm } from './confirm.js';
+import { wholeNumber } from './flag-values.js';
 import { loadCommandConfig } from './usable-config.js';
+
+/** The row's type depends on `checkReset`, so that cannot take `Input`. */
+type ResetFlags = Record<'chainId' | 'resetNumber', string> &
+  Record<'floor' | 'forgetUpTo' | 'acceptFloor', string | undefined>;
 
 /** Programs read `retired` as the folder of the old store, or null if there is none. */
 const NOT_RETIRED = null as string | null;
@@ -23,13 +28,7 @@ export async function stateReset(
   const { config } = await loadCommandConfig(options.home, context, [chainId]);
   const { cosigner } = config;
   const target = await findResetTarget({ home: options.home, config }, chainId);
-  const claim = {
-    chainId,
-    floor: flags.floor === undefined ? undefined : parseFloor(flags.floor),
-    resetNumber: parseResetNumber(flags.resetNumber),
-    forgets: flags.forgetUpTo === undefined ? undefined : parseHeight(flags.forgetUpTo, { flag: '--forget-up-to' }),
-    accepts: flags.acceptFloor === undefined ? undefined : parseHeight(flags.acceptFloor, { flag: '--accept-floor' }),
-  };
+  const claim = claimOf(flags);
   const plan = await resetChain(context, {
     ...target,
     claim,
@@ -50,13 +49,24 @@ export async function stateReset(
   };
 }
 
-function parseFloor(text: string): bigint {
-  return text === '0' ? 0n : parseHeight(text, { hint: '; 0 removes the floor' });
+/** With `--file`, a machine would refuse a mistyped number only after its cosigner was stopped. @throws Problem `USAGE` */
+export async function checkReset(flags: ResetFlags): Promise<Record<never, never>> {
+  claimOf(flags);
+  return {};
 }
 
-function parseResetNumber(text: string): number {
-  if (/^[0-9]{1,9}$/.test(text)) return Number(text);
-  throw usageError(`--reset-number: expected a number, such as 1 for the first reset, found ${JSON.stringify(text)}`);
+function claimOf({ chainId, floor, resetNumber, forgetUpTo, acceptFloor }: ResetFlags): Omit<ResetClaim, 'nowMs'> {
+  return {
+    chainId,
+    floor: floor === undefined ? undefined : parseFloor(floor),
+    resetNumber: wholeNumber('--reset-number', resetNumber),
+    forgets: forgetUpTo === undefined ? undefined : parseHeight(forgetUpTo, { flag: '--forget-up-to' }),
+    accepts: acceptFloor === undefined ? undefined : parseHeight(acceptFloor, { flag: '--accept-floor' }),
+  };
+}
+
+function parseFloor(text: string): bigint {
+  return text === '0' ? 0n : parseHeight(text, { hint: '; 0 removes the floor' });
 }
 
 function riskOf(

@@ -40,6 +40,18 @@ it('a command beside the file means its cluster, unless there is a home', () => 
   expect(said()).toContain('--out FILE is missing');
 });
 
+it.each([
+  ['--reset-number', ['--reset-number=abc']],
+  ['--floor', ['--reset-number=1', '--floor=abc']],
+  ['--forget-up-to', ['--reset-number=1', '--forget-up-to=abc']],
+  ['--accept-floor', ['--reset-number=1', '--accept-floor=abc']],
+])('a reset with a mistyped %s is refused before any login', async (flag, flags) => {
+  lab.calls.length = 0;
+  const outcome = await lab.forward('state reset', 'test-1', ...flags).catch((error: unknown) => error);
+  expect(lab.calls.map(({ what }) => what)).toEqual([]);
+  expect(outcome).toMatchObject({ code: 'USAGE', message: expect.stringContaining(`${flag}: expected`) });
+});
+
 it('a reset restarts one cosigner at a time, and none that another chain needs', async () => {
   const reset = () => lab.forward('state reset', 'test-1', '--reset-number=1', '--forget-up-to=9');
   await expect(lab.forward('state reset', 'test-1')).rejects.toThrow('resetNumber');
