@@ -34,15 +34,21 @@ export function sharesCa(a: string, b: string): boolean {
   return bodies(a).some((body) => bodies(b).includes(body));
 }
 
+/** The next start runs the file's release. That must be no older than the one that runs, or the one that is linked. */
+export function downgradeProblem(wanted: Wanted, { name, entry, status, probe }: Seen): string | undefined {
+  const version = releaseOf(wanted, entry)?.version;
+  const installed = [status?.version, probe?.linked].flatMap((text) => text?.match(/\d+\.\d+\.\d+/) ?? []);
+  const newer = installed.find((each) => isOlder(version ?? '', each));
+  if (newer === undefined) return undefined;
+  return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/cluster-file.md#upgrades`;
+}
+
 export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
   return seen.flatMap((machine) => {
     const { name, epoch, status } = machine;
     if (machine.settingsProblem !== undefined) return `${name}: ${machine.settingsProblem}`;
-    const version = releaseOf(wanted, machine.entry)?.version;
-    const installed = [status?.version, machine.probe?.linked].flatMap((text) => text?.match(/\d+\.\d+\.\d+/) ?? []);
-    const newer = installed.find((each) => isOlder(version ?? '', each));
-    if (newer !== undefined)
-      return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/cluster-file.md#upgrades`;
+    const downgrade = downgradeProblem(wanted, machine);
+    if (downgrade !== undefined) return downgrade;
     if (machine.delivery?.isAccepted) return [];
     if (!machine.hasStore && (machine.hasShares || status !== undefined))
       return hasWholeQuorum(seen)

@@ -3,6 +3,7 @@
 import { heightsOf } from '@quorumsign/home';
 import { releaseOf, serviceOf } from '../../file/schema.js';
 import { fitnessProblems, lockedOut } from '../../plan/fitness.js';
+import { downgradeProblem } from '../../plan/refusals.js';
 import type { Observed, Seen } from '../../plan/types.js';
 import type { Flags, Survey } from './types.js';
 
@@ -72,13 +73,8 @@ export function* machineProblems(situation: Situation, members: readonly string[
       : `${name} cannot take part, and its disk may still exist. Bring it back, or give --lost ${name}`;
   }
   for (const machine of kept) {
-    const { name, entry, status, isRead } = machine;
-    yield* [lockedOut(machine) ?? []].flat();
-    // Its start runs the file's release.
-    const version = releaseOf(wanted, entry)?.version;
-    const installed = status?.version ?? machine.probe?.linked.match(/\d+\.\d+\.\d+/)?.[0];
-    if (version && installed && installed.localeCompare(version, 'en', { numeric: true }) > 0)
-      yield `${name} has release ${installed}, and the file names ${version}. Is the file old? Correct release`;
+    const { name, entry, isRead } = machine;
+    yield* [lockedOut(machine) ?? [], downgradeProblem(wanted, machine) ?? []].flat();
     if (!isRead && releaseOf(wanted, entry) === undefined)
       yield `${name} has no Quorumsign service. Set release to the path of an archive`;
   }
