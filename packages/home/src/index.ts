@@ -138,7 +138,6 @@ export { planProposalFile, writeProposalFile } from './members/proposal-file.js'
 export { filesWithClearKeys, recipientOfClearKey, sealClearKey } from './migrate/clear-offline-keys.js';
 export { migrateHome } from './migrate/home-key.js';
 export { finishReplacing } from './migrate/replacing-marker.js';
-export { keysUnderTilde } from './migrate/tilde-directory.js';
 export { findMountedShares } from './mounted/files.js';
 export {
   beginMountedHome,

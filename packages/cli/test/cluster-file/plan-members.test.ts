@@ -64,9 +64,9 @@ it('--renew starts no old home, and can be repeated', () => {
   expect(planned({}, {}, [], ['beta']).refusals).toEqual([]);
 });
 
-it('a plan that misses the CA says where it may lie', () => {
-  const { refusals, notes } = planned({ delta: EMPTY }, { cosigners, caKey: undefined, misplaced: ['It is in ~'] });
-  expect([refusals.join(), notes]).toEqual([expect.stringContaining("Bring the cluster's CA back"), ['It is in ~']]);
+it('a plan that misses the CA asks for it', () => {
+  const { refusals } = planned({ delta: EMPTY }, { cosigners, caKey: undefined });
+  expect(refusals.join()).toContain("Bring the cluster's CA back");
 });
 
 it('an old file brings back no member, home or threshold', () => {

@@ -9,7 +9,6 @@ import {
   addressOfKeyFile,
   CONFIG_BYTES_MAX,
   type HomeContext,
-  keysUnderTilde,
   listBackups,
   parseWritten,
   readIfWhole,
@@ -86,10 +85,7 @@ export async function withLocalFiles(wanted: Wanted, reads: LocalReads): Promise
   const fetched: Wanted['fetched'][number][] = [];
   for (const backup of reads.backups && existsSync(wanted.backups) ? await listBackups(wanted.backups) : [])
     if ((await readIfWhole(backup)) !== undefined) fetched.push(backup);
-  const keys = reads.offline && {
-    ...(await findOfflineKeys(wanted.offline)),
-    misplaced: keysUnderTilde(dirname(wanted.pin.file)),
-  };
+  const keys = reads.offline && (await findOfflineKeys(wanted.offline));
   return { ...wanted, ...keys, pin: await readPin(wanted.pin.file), fetched };
 }
 

@@ -203,8 +203,6 @@ export interface Wanted extends ClusterFile {
   readonly unusable: readonly string[];
   /** Other files in `offline` that have a private key of age in the clear, such as copies. */
   readonly clearCopies?: readonly string[];
-  /** What to do about keys that 0.4.0 has put into a directory named `~`. */
-  readonly misplaced?: readonly string[];
   /** The whole backups in `backups`. */
   readonly fetched: readonly Pick<StoredBackup, 'cosigner' | 'content' | 'file' | 'epoch' | 'otherEpochs'>[];
   /** What the files of `notify` hold. */

@@ -20,12 +20,11 @@ export function opens({ caKey, cosigners }: Wanted, step: Step): boolean {
 }
 
 /** Private keys outside their places. Nobody knows what else reads such a file, so it is not sealed. */
-export function strayKeyTexts({ clearCopies = [], misplaced = [] }: Wanted): string[] {
-  const copies = clearCopies.map(
+export function strayKeyTexts({ clearCopies = [] }: Wanted): string[] {
+  return clearCopies.map(
     (file) =>
       `${file} has a private key in the clear. Delete it if it is a copy, or name it NAME-backup.key in the top directory to have it sealed`,
   );
-  return [...copies, ...misplaced];
 }
 
 /** The directory may be put away on purpose, so this holds back no step. */

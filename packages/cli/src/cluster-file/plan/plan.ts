@@ -63,9 +63,7 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
   planSeal(draft);
   refuseGoingBack(draft);
   const known = { away, lastApply: lastApplyOf(seen) };
-  // A misplaced key may be what a refusal misses.
-  if (refusals.length > 0)
-    return { steps: [], refusals: [...new Set(refusals)], ...known, later: [], notes: [...(wanted.misplaced ?? [])] };
+  if (refusals.length > 0) return { steps: [], refusals: [...new Set(refusals)], ...known, later: [], notes: [] };
   const { steps, later, notes, otherKeys } = draft;
   return { steps, refusals, ...known, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys };
 }
