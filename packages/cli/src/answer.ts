@@ -49,6 +49,13 @@ export function nextStepLines(steps: readonly NextStep[], place: Place): string[
   });
 }
 
+/** One line for each row, with its cells in columns. */
+export function alignedLines(rows: readonly (readonly string[])[]): string[] {
+  const widthOf = (at: number): number => Math.max(...rows.map((row) => row[at]?.length ?? 0));
+  const padded = rows.map((row) => row.map((cell, at) => cell.padEnd(widthOf(at))));
+  return padded.map((cells) => cells.join('  ').trimEnd());
+}
+
 /** JSON allows some control characters as they are, and terminals obey them. */
 function jsonText(value: unknown): string {
   return JSON.stringify(value, undefined, 2).replace(

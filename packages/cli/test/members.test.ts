@@ -264,3 +264,9 @@ describe('since a change of the members,', () => {
 it('the table of a change names the column of approvals', () => {
   expect(partiesText([])).toBe('  approved  new share  old epoch  next epoch');
 });
+
+it.each(['0', '00', 'two'])('members change refuses the threshold %s before it asks a cosigner', async (threshold) => {
+  const context = testContext(folder);
+  expect(await run(['members', 'change', '--threshold', threshold, '--home', folder], context)).toBe(2);
+  expect(context.err).toContain('--threshold: expected');
+});

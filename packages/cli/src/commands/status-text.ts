@@ -12,6 +12,7 @@ import {
   tabulate,
 } from '@quorumsign/daemon/status';
 import { formatHrs } from '@quorumsign/sign-state';
+import { alignedLines } from '../answer.js';
 import { withoutControls } from '../context.js';
 
 const GREEN = '\u001b[32m';
@@ -85,17 +86,11 @@ function tableLines({ rows, notes }: ChainTable, paint: Paint): string[] {
     nodes,
     signsOf(strip),
   ];
-  const all = [titles, ...rows.map(cellsOf)];
-  const widths = titles.map((_title, at) => Math.max(...all.map((cells) => cells[at]?.length ?? 0)));
-  const aligned = (cells: readonly string[]) =>
-    cells
-      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd();
+  const [titleLine = '', ...rowLines] = alignedLines([titles, ...rows.map(cellsOf)]);
   return [
     '',
-    aligned(titles),
-    ...rows.map((row) => paint(aligned(cellsOf(row)), row.state)),
+    titleLine,
+    ...rows.map(({ state }, at) => paint(rowLines[at] ?? '', state)),
     ...notesByHeading(notes).flatMap(([heading, lines]) => [
       '',
       oneLine(heading),

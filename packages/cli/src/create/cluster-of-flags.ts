@@ -22,6 +22,7 @@ import { formatListenAddress, type ListenAddress, parseListenAddress } from '@qu
 import { isLoopback } from '@quorumsign/privval';
 import { type ClusterFile, type CosignerEntry, clusterSchema } from '../cluster-file/file/schema.js';
 import { firstSettings } from '../cluster-file/plan/settings.js';
+import { wholeNumber } from '../commands/flag-values.js';
 import { type CreateFlags, type ListedChain, parseHttp, splitTarget } from './create-options.js';
 
 /** Names of the other files and folders in the output. No home may have one of them. */
@@ -57,12 +58,10 @@ export function clusterOfFlags(
   const mistyped = typedNameProblem(flags.cluster ?? '');
   if (mistyped !== undefined) throw usageError(`--cluster: ${mistyped}`);
   const members = parseCosigners(flags.cosigner);
-  const threshold = need(flags.threshold, '--threshold T');
-  if (!/^[0-9]{1,3}$/.test(threshold))
-    throw usageError(`--threshold: expected a whole number, found ${JSON.stringify(threshold)}`);
+  const threshold = wholeNumber('--threshold', need(flags.threshold, '--threshold T'));
   const file: ClusterFile = {
     cluster,
-    threshold: Number(threshold),
+    threshold,
     cosigners: members.map((member) => ({
       ...member,
       local: true,

@@ -18,6 +18,7 @@ import type { Input } from '../../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../../context.js';
 import { ask, DONE } from '../ask-cosigner.js';
 import { confirmYes } from '../confirm.js';
+import { wholeNumber } from '../flag-values.js';
 import { follow, readMembers } from './follow-change.js';
 import { describeChange, ID_SHOWN, membersText } from './members-text.js';
 
@@ -42,7 +43,8 @@ export async function membersChange(
 ): Promise<CommandAnswer | ExitCode> {
   const { remove, renew, out } = flags;
   const add = flags.add.map(newcomer);
-  const threshold = flags.threshold === undefined ? undefined : thresholdOf(flags.threshold);
+  const threshold = wholeNumber('--threshold', flags.threshold);
+  if (threshold === 0) throw usageError('--threshold: expected 1 or more, found 0');
   if (remove.length + renew.length + add.length === 0 && threshold === undefined)
     throw usageError('give --remove, --add, --renew or --threshold; for new shares alone: quorumsign keys refresh');
   const newcomers = [...add.map(({ name }) => name), ...renew];
@@ -172,9 +174,4 @@ function newcomer(text: string): { name: string; address: string } {
   if (name === '' || !peerAddress.safeParse(address).success)
     throw usageError(`--add: expected NAME=HOST:PORT, found ${JSON.stringify(text)}`);
   return { name, address };
-}
-
-function thresholdOf(text: string): number {
-  if (/^[1-9][0-9]?$/.test(text)) return Number(text);
-  throw usageError(`--threshold: expected a whole number, found ${JSON.stringify(text)}`);
 }

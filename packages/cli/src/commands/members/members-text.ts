@@ -3,6 +3,7 @@
 import type { EpochChange } from '@quorumsign/core';
 import type { MembersJson, PartyJson } from '@quorumsign/daemon';
 import { decodeChange } from '@quorumsign/home';
+import { alignedLines } from '../../answer.js';
 import { withoutControls } from '../../context.js';
 
 /** So much of a change's id is shown and typed. */
@@ -57,14 +58,7 @@ export function partiesText(parties: readonly PartyJson[]): string {
       role === 'leaves' ? '-' : hasBegun ? 'signs' : isHeard ? 'not yet' : 'unknown',
     ]),
   ];
-  const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));
-  const table = rows.map((row) =>
-    row
-      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
-  return [...table, ...parties.flatMap((party) => refusalLines(party, parties))].join('\n');
+  return [...alignedLines(rows), ...parties.flatMap((party) => refusalLines(party, parties))].join('\n');
 }
 
 function refusalLines({ name, role, refusal }: PartyJson, parties: readonly PartyJson[]): string[] {
