@@ -3,6 +3,7 @@
 import { heightsOf } from '@quorumsign/home';
 import { releaseOf, serviceOf } from '../../file/schema.js';
 import { fitnessProblems, lockedOut } from '../../plan/fitness.js';
+import { isLinked } from '../../plan/quorum.js';
 import { downgradeProblem } from '../../plan/refusals.js';
 import type { Observed, Seen } from '../../plan/types.js';
 import type { Flags, Survey } from './types.js';
@@ -62,10 +63,8 @@ export function* machineProblems(situation: Situation, members: readonly string[
   const [kept, empty] = [keptHomes(situation), emptyMachines(situation)];
   for (const name of members.filter((each) => kept.every((home) => home.name !== each))) {
     const isEmpty = empty.some((each) => each.name === name);
-    const isLinked = observed.seen.some(({ status }) =>
-      status?.peers.some((peer) => peer.name === name && peer.connected),
-    );
-    if (isLinked && !isPretended(situation) && (isEmpty || flags.destroyed.includes(name)))
+    const runs = observed.seen.some(({ status }) => isLinked(status, name));
+    if (runs && !isPretended(situation) && (isEmpty || flags.destroyed.includes(name)))
       yield `${name} still runs: another cosigner is connected with it. Its disk is not lost, so correct its entry`;
     if (namedIn(flags).includes(name)) continue;
     yield isEmpty
