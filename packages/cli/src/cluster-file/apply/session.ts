@@ -7,7 +7,7 @@ import { onCallOnly } from '../../channel/on-call.js';
 import type { ClusterContext } from '../context.js';
 import { type LocalReads, withLocalFiles } from '../file/load.js';
 import { serviceOf, type Wanted } from '../file/schema.js';
-import type { Host } from '../machines/host.js';
+import { Host } from '../machines/host.js';
 import { hostsOf, LATE, observe } from '../observe.js';
 import { Keyring } from '../offline/keyring.js';
 import type { Observed, Seen } from '../plan/types.js';
@@ -50,6 +50,13 @@ export class Session {
     const host = this.hosts.find((each) => each.name === name);
     if (host === undefined) throw new Error(`expected a machine for ${name}`);
     return host;
+  }
+
+  /** The machine of a relay or an old signer. A firewall may count logins, so a cosigner there shares its own. */
+  hostAt({ name, ssh, sudo }: Pick<Host['entry'], 'name' | 'ssh' | 'sudo'>): Host {
+    const login = { name, ssh, sudo, address: '' };
+    const shared = this.hosts.find(({ entry }) => entry.ssh === ssh && entry.sudo === sudo);
+    return shared ?? new Host(login, this.context.connect(login, this.wanted));
   }
 
   seen(name: string): Seen | undefined {

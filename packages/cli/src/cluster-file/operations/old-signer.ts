@@ -15,7 +15,7 @@ import { packedText } from '../apply/horcrux.js';
 import type { Session } from '../apply/session.js';
 import type { Wanted } from '../file/schema.js';
 import { failureOf } from '../machines/failure.js';
-import { Host } from '../machines/host.js';
+import type { Host } from '../machines/host.js';
 
 /** A signer writes its state at every vote, and few chains have slower blocks than this. */
 const QUIET_SECONDS = 10;
@@ -86,17 +86,14 @@ function whyOutdated({ height, seconds }: State, views: ReportedStatus['chains']
 
 /** @returns one for each chain. All have the same machines */
 async function readGroup(session: Session, chains: readonly Chain[]): Promise<Found[]> {
-  const { context, wanted, hosts } = session;
   const { ssh, sudo } = chains[0]?.oldSigner ?? {};
   if (ssh === undefined) return await readHorcrux(session, chains);
-  const login = { name: ssh, ssh, sudo, address: '' };
-  const shared = hosts.find(({ entry }) => entry.ssh === ssh && entry.sudo === sudo);
-  const host = shared ?? new Host(login, context.connect(login, wanted));
+  const host = session.hostAt({ name: ssh, ssh, sudo });
   const paths = chains.map(({ oldSigner }) => oldSigner?.state ?? '');
   const first = await read(host, '', paths);
   // No process tells whether a node or a tmkms still has the key. But a file that changes does.
   const waitSeconds = QUIET_SECONDS - Math.max(0, Math.min(...first.files.map((each) => each?.seconds ?? Infinity)));
-  if (waitSeconds > 0) await context.sleep(waitSeconds * 1000);
+  if (waitSeconds > 0) await session.context.sleep(waitSeconds * 1000);
   const { files } = waitSeconds > 0 ? await read(host, '', paths) : first;
   return paths.map((path, at) => {
     if (files[at]?.text !== first.files[at]?.text)

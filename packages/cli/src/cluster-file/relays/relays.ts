@@ -12,7 +12,7 @@ import { readArchive, UPLOAD_MS_MAX } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
 import { releaseOf } from '../file/schema.js';
 import { failureOf } from '../machines/failure.js';
-import { Host } from '../machines/host.js';
+import type { Host } from '../machines/host.js';
 import type { RunOptions } from '../machines/machine.js';
 import { inShell } from '../machines/shell.js';
 import { probeSchema } from '../observe.js';
@@ -51,16 +51,10 @@ export class Relays {
   readonly #cosignerIds = new Map<string, string | undefined>();
 
   constructor(session: Session, only: readonly string[] = []) {
-    const { context, wanted } = session;
     this.#session = session;
-    this.#machines = (wanted.relays ?? [])
+    this.#machines = (session.wanted.relays ?? [])
       .filter(({ name }) => only.length === 0 || only.includes(name))
-      .map((entry) => {
-        const login = { name: entry.name, ssh: entry.ssh, sudo: entry.sudo, address: '' };
-        // A firewall may count logins, so a cosigner on that machine shares its own.
-        const shared = session.hosts.find((each) => each.entry.ssh === entry.ssh && each.entry.sudo === entry.sudo);
-        return { entry, host: shared ?? new Host(login, context.connect(login, wanted)), taken: new Set() };
-      });
+      .map((entry) => ({ entry, host: session.hostAt(entry), taken: new Set() }));
   }
 
   get observed(): ObservedRelays<WrittenRelay> {
