@@ -5,32 +5,13 @@ import { setMaxListeners } from 'node:events';
 import { messageOf, Problem, refused } from '@quorumsign/base';
 import { type HomeReport, reportSchema } from '@quorumsign/daemon/apply';
 import { configSchema, decodeChange, parseChangeFile, parseWritten } from '@quorumsign/home';
-import { z } from 'zod';
 import { onCallOnly } from '../channel/on-call.js';
 import type { ClusterContext } from './context.js';
 import { isOlder, OLDEST_RELEASE, passphraseCommandFor, releaseOf, serviceOf, type Wanted } from './file/schema.js';
 import { failureOf } from './machines/failure.js';
 import { Host } from './machines/host.js';
+import { probeSchema } from './machines/probe.js';
 import type { Observed, Seen } from './plan/types.js';
-
-const word = z.string().regex(/^[\w-]{1,32}$/);
-export const probeSchema = z.object({
-  id: z.string().max(64),
-  linked: z.string().max(255),
-  seconds: z.int().min(0),
-  has: z.object({ program: z.boolean(), release: z.boolean(), user: z.boolean(), files: z.boolean() }),
-  logins: z.base64().optional(),
-  fitness: z
-    .object({
-      systemd: z.int(),
-      cpu: word,
-      megabytes: z.int().nullable(),
-      lacks: z.array(word).max(16),
-      fetches: z.boolean(),
-      credential: z.enum(['opens', 'no-tpm', 'tpm-unused', 'pcr7', 'only-in-use', 'lost', 'other']),
-    })
-    .optional(),
-});
 
 /** What the programs before release 0.4.0 answer to `cluster serve`. */
 const NO_CHANNEL = "unknown command 'serve'";

@@ -14,7 +14,7 @@ import { EMPTY, entryOf, kinds, machine, NAMES, planned, refusal, STOPPED, statu
 const FIT: Fitness = { systemd: 247, cpu: 'x86_64', megabytes: 200, lacks: [], fetches: true, credential: 'opens' };
 
 function probed(more: Partial<Fitness>, is = true): Partial<Seen> {
-  const has = { release: is, user: is, files: is };
+  const has = { program: is, release: is, user: is, files: is };
   return { probe: { id: 'alpha', linked: '', seconds: 0, has, fitness: { ...FIT, ...more } } };
 }
 

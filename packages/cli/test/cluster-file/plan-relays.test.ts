@@ -31,7 +31,12 @@ const CONFIG = {
   cosigners: NAMES.map((name, at) => ({ name, id: `${at + 1}`.repeat(40) })),
   ...servedBy(ENTRY),
 };
-const PROBE = { id: 'sentry', linked: '', seconds: 0, has: { release: true, user: false, files: false } };
+const PROBE = {
+  id: 'sentry',
+  linked: '',
+  seconds: 0,
+  has: { program: true, release: true, user: false, files: false },
+};
 const RUNNING = {
   entry: ENTRY,
   probe: PROBE,

@@ -53,7 +53,7 @@ export function machine(name: string, seconds = 0): Seen {
   return {
     ...{ name, entry: entryOf(name), ca: CA, epoch: EPOCH, keys: [KEY], held: [], formerMembers: [], proposals: [] },
     ...{ isRead: true, hasStore: true, hasShares: true, isEncrypted: true },
-    probe: { id: name, linked: '', seconds, has: { release: true, user: true, files: true } },
+    probe: { id: name, linked: '', seconds, has: { program: true, release: true, user: true, files: true } },
     ...listing(name, { chainId: 'main-1' }),
     ...status(name),
   };

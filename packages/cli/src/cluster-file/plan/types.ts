@@ -4,28 +4,11 @@ import type { HomeReport } from '@quorumsign/daemon/apply';
 import type { ChangeFile, Service } from '@quorumsign/home';
 import type { RelayConfig } from '@quorumsign/relay/config';
 import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
+import type { Probe } from '../machines/probe.js';
 
 export type Change = Pick<ChangeFile, 'id' | 'change'>;
 export type Epoch = NonNullable<HomeReport['epoch']>;
-
-export interface Fitness {
-  /** Its version; 0: the machine does not run it. */
-  readonly systemd: number;
-  /** As `uname -m` prints it. */
-  readonly cpu: string;
-  /** Free in /opt. Null if `df` has failed. */
-  readonly megabytes: number | null;
-  /** Programs that the scripts use, and libraries that Node needs. */
-  readonly lacks: readonly string[];
-  /** False if the file has a `keys.passphraseCommand` whose program is not there. */
-  readonly fetches: boolean;
-  /**
-   * `opens`: with the TPM. `no-tpm`, `tpm-unused`: with the disk alone, on a machine without or with a TPM.
-   * `pcr7`: it opens until Secure Boot changes. `only-in-use`: it does not open, but the running service has
-   * the passphrase. `other`: the unit does not use the encrypted credential at its usual path.
-   */
-  readonly credential: 'opens' | 'no-tpm' | 'tpm-unused' | 'pcr7' | 'only-in-use' | 'lost' | 'other';
-}
+export type Fitness = NonNullable<Probe['fitness']>;
 
 /** A machine that has answered. */
 export interface Seen extends HomeReport {
@@ -33,17 +16,8 @@ export interface Seen extends HomeReport {
   readonly entry: CosignerEntry;
   /** False: no program is there that could report. */
   readonly isRead: boolean;
-  /** Only under systemd. `linked` names the release that the next start runs. */
-  readonly probe?: {
-    readonly id: string;
-    readonly linked: string;
-    /** The machine's Unix time, read before its report. */
-    readonly seconds: number;
-    readonly has: Readonly<Record<'release' | 'user' | 'files', boolean>>;
-    readonly fitness?: Fitness | undefined;
-    /** The `authorized_keys` of the login, in base64. */
-    readonly logins?: string | undefined;
-  };
+  /** Only under systemd. */
+  readonly probe?: Probe;
   readonly settings?: Settings | undefined;
   /** The settings in `loaded`. */
   readonly running?: Settings | undefined;

@@ -10,17 +10,18 @@ import { openMeeting } from '@quorumsign/daemon';
 import { homePaths, parseDurationMs, planJson, readKnowledge, writtenLines } from '@quorumsign/home';
 import { loadTlsIdentity } from '@quorumsign/net/pki';
 import type { CommandAnswer } from '../../answer.js';
+import type { Input } from '../../command-table/table.js';
 import type { CommandContext, GlobalOptions } from '../../context.js';
 import { rankOf, stoppedHome } from './answers.js';
 import { follow } from './follow.js';
 import { gather } from './gather.js';
 import { lead } from './lead.js';
 import { refusalError } from './refusal-error.js';
-import type { Recovered, RecoverFlags } from './session.js';
+import type { Recovered } from './session.js';
 
 /** @throws Problem, Problem `store`, `key`, `certificate`, `link` */
 export async function recover(
-  flags: RecoverFlags,
+  flags: Input<'recover'>,
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<CommandAnswer> {

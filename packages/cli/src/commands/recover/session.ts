@@ -3,28 +3,21 @@
 import { refused, systemClock } from '@quorumsign/base';
 import type { HomeKnowledge, RecoveryAnswers, RecoveryPlan } from '@quorumsign/core';
 import type { Meeting } from '@quorumsign/daemon';
-import type { AnswerFlags, RecoveringHome } from '@quorumsign/home';
+import type { RecoveringHome } from '@quorumsign/home';
 import type { PeerAddress } from '@quorumsign/net/peer';
+import type { Input } from '../../command-table/table.js';
 import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
 import { confirm } from '../confirm.js';
 import { previewOf } from './preview.js';
 
 const LOOK_MS = 100;
 
-export interface RecoverFlags extends AnswerFlags {
-  readonly wait: string;
-  readonly rehearse?: boolean;
-  readonly backupPassphrase?: readonly string[];
-  readonly dryRun?: boolean;
-  readonly planId?: string | undefined;
-}
-
 export interface Recovering {
   readonly home: RecoveringHome;
   readonly own: HomeKnowledge;
   readonly peers: readonly PeerAddress[];
   readonly meeting: Meeting;
-  readonly flags: RecoverFlags;
+  readonly flags: Input<'recover'>;
   /** Longest wait for other machines, at each step. */
   readonly waitMs: number;
   readonly options: GlobalOptions;
