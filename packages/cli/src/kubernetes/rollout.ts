@@ -7,7 +7,6 @@
 import { refused } from '@quorumsign/base';
 import { mayStop, restartRank } from '@quorumsign/daemon/status';
 import type { CosignerStatus, KubernetesApi, Pod } from './api.js';
-import { askPods } from './statuses.js';
 
 const LOOK_MS = 500;
 /** Much longer than an election, or than a probe that fails once. */
@@ -138,4 +137,21 @@ async function until<T>(options: RolloutOptions, what: string, look: () => Promi
     }
     await options.sleep(LOOK_MS);
   }
+}
+
+/**
+ * Asks the pods how their cosigners are, and through them those in other Kubernetes clusters.
+ *
+ * @param here - the cosigners of this Kubernetes cluster
+ */
+async function askPods(api: KubernetesApi, pods: readonly Pod[], here: readonly string[]): Promise<CosignerStatus[]> {
+  const ask = (some: readonly Pod[]) => Promise.all(some.map((pod) => api.status(pod)));
+  const first = await ask(pods);
+  // A silent pod may have taken until its timeout, and the other answers are old by then.
+  const answers = first.includes(undefined) ? await ask(pods.filter((_, at) => first[at] !== undefined)) : first;
+  const isLeaving = (name: string): boolean => pods.some((pod) => pod.cosigner === name && pod.isLeaving);
+  return answers.flatMap((status) => {
+    if (status === undefined || isLeaving(status.cosigner)) return [];
+    return { ...status, others: status.others?.filter(({ name }) => !here.includes(name)) };
+  });
 }

@@ -1,14 +1,16 @@
 /** The second step of `recover`, on one machine: the operator says what no machine can know. */
 
-import { isProblem, type Problem, usageError } from '@quorumsign/base';
+import { isProblem, type Problem, refused, usageError } from '@quorumsign/base';
 import {
   planRecovery,
   type RecoveryAnswers,
   type RecoveryDraft,
   type RecoveryInput,
+  type RecoveryOutcome,
   type RecoveryPlan,
   type RecoveryQuestion,
 } from '@quorumsign/core';
+import { lookAtChains } from '@quorumsign/daemon';
 import {
   answersOf,
   answerText,
@@ -16,12 +18,13 @@ import {
   HEIGHT_ADVICE,
   halfRemovedTexts,
   heightsOf,
+  loweredFloors,
   parseHeight,
   plannerDeps,
   refusalText,
+  uncheckedText,
 } from '@quorumsign/home';
-import { warn } from './answers.js';
-import { checkedPlan } from './checked-plan.js';
+import { warnOn } from '../../context.js';
 import { readHeights } from './read-heights.js';
 import { refusalError } from './refusal-error.js';
 import { promptOf, type Recovering, say } from './session.js';
@@ -56,7 +59,7 @@ export async function askUntilPlanned(
   }
   let isAdvised = flags.floor.length > 0;
   for (let turns = 0; turns < ANSWERS_MAX; turns++) {
-    const outcome = await checkedPlan({ ...given, answers }, recovering.home, context);
+    const outcome = await checkedPlan({ ...given, answers }, recovering);
     if (outcome.kind === 'plan') {
       const { copies = [], ...rest } = answers;
       return { plan: outcome.plan, answers: { ...rest, restored: [...new Set([...rest.restored, ...copies])] } };
@@ -79,7 +82,7 @@ export async function askUntilPlanned(
       answers = { ...answers, beganAgain: [...(answers.beganAgain ?? []), chainId] };
       continue;
     }
-    warn(refusalText(refusal), context);
+    warnOn(context)(refusalText(refusal));
     answers = { ...answers, heights: new Map([...answers.heights].filter(([id]) => id !== chainId)) };
   }
   throw usageError(`${ANSWERS_MAX} answers have not made a plan. Nothing was changed`);
@@ -144,4 +147,22 @@ function unanswered(questions: readonly RecoveryQuestion[], draft: RecoveryDraft
   return usageError(
     `${draftText(draft)}\nNothing was changed. Run this at a terminal and without --yes, or answer with flags on one machine:\n${needs.join('\n')}\n${HEIGHT_ADVICE}`,
   );
+}
+
+/**
+ * Plans once more with what the endpoints show. That comes last, because the operator's answers take time.
+ *
+ * @throws Problem `REFUSED` if the plan lowers a floor without `--accept-floor`
+ */
+async function checkedPlan(input: RecoveryInput, { home, context }: Recovering): Promise<RecoveryOutcome> {
+  const outcome = planRecovery(input, plannerDeps(context));
+  if (outcome.kind !== 'plan') return outcome;
+  const chainIds = outcome.plan.chains.map(({ chainId }) => chainId);
+  const shown = await lookAtChains(home, { chainIds, homes: input.homes }, context);
+  const unchecked = chainIds.filter((chainId) => shown.get(chainId)?.tip === undefined);
+  if (unchecked.length > 0) home.reading.warn(uncheckedText(unchecked));
+  const checked = shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
+  const lowered = checked.kind === 'plan' ? loweredFloors(checked.plan, input.answers) : [];
+  if (lowered.length > 0) throw refused(`${lowered.join('. ')}. Nothing was changed`);
+  return checked;
 }

@@ -3,7 +3,7 @@
 import { refused } from '@quorumsign/base';
 import type { DraftChain, HomeKnowledge } from '@quorumsign/core';
 import { keysInHomes, lookAtChains, readChainHeights } from '@quorumsign/daemon';
-import { warn } from './answers.js';
+import { warnOn } from '../../context.js';
 import { type Recovering, say } from './session.js';
 
 /** @throws Problem `REFUSED` if a chain shows that something still signs; Problem `key`, Problem */
@@ -30,7 +30,7 @@ export async function readHeights(
     } else if (found.stillSigns) {
       const problem = `${found.problem}. Stop every cosigner and every other signer, then run this again. Nothing was changed`;
       throw refused(problem);
-    } else warn(found.problem, context);
+    } else warnOn(context)(found.problem);
   }
   return heights;
 }

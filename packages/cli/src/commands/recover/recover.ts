@@ -7,12 +7,24 @@
 import { usageError } from '@quorumsign/base';
 import { epochLabel } from '@quorumsign/core';
 import { openMeeting } from '@quorumsign/daemon';
-import { homePaths, parseDurationMs, planJson, readKnowledge, writtenLines } from '@quorumsign/home';
+import {
+  type AnswerFlags,
+  assertNotRetired,
+  assertNotRootIn,
+  assertPlaceForStore,
+  assertStopped,
+  homePaths,
+  loadConfig,
+  parseDurationMs,
+  planJson,
+  type RecoveringHome,
+  readKnowledge,
+  writtenLines,
+} from '@quorumsign/home';
 import { loadTlsIdentity } from '@quorumsign/net/pki';
 import type { CommandAnswer } from '../../answer.js';
 import type { Input } from '../../command-table/table.js';
-import type { CommandContext, GlobalOptions } from '../../context.js';
-import { rankOf, stoppedHome } from './answers.js';
+import { type CommandContext, type GlobalOptions, warnOn } from '../../context.js';
 import { follow } from './follow.js';
 import { gather } from './gather.js';
 import { lead } from './lead.js';
@@ -61,6 +73,32 @@ export async function recover(
   } finally {
     await meeting.close();
   }
+}
+
+/** The machine that was given the answers must make the plan. With `rpc` they need not include heights. */
+function rankOf({ floor, lost, destroyed, restored, resetNumber = [] }: AnswerFlags): number {
+  if (floor.length > 0) return Number.MAX_SAFE_INTEGER;
+  return lost.length + destroyed.length + restored.length + resetNumber.length;
+}
+
+/** @throws Problem; Problem `STORE_LOCKED` while the cosigner runs */
+async function stoppedHome(
+  home: string,
+  { unreadable }: AnswerFlags,
+  context: CommandContext,
+): Promise<RecoveringHome & { readonly warnings: readonly string[] }> {
+  const config = await loadConfig(home);
+  await assertNotRootIn(home);
+  await assertNotRetired(home);
+  await assertStopped(home);
+  // Later, the other machines may have written their stores.
+  await assertPlaceForStore(home);
+  const warnings: string[] = [];
+  const note = (words: string): void => {
+    warnings.push(words);
+    warnOn(context)(words);
+  };
+  return { home, config, warnings, reading: { unreadable, warn: note } };
 }
 
 function nextSteps({ plan, retired }: Recovered, cosigner: string): string[] {
