@@ -83,7 +83,8 @@ export async function archiveFor(to: NewHome, backup: OpenedBackup, key: HomeKey
   files.set(IN_HOME.config, Buffer.from(to.settings));
   files.set(CERTIFICATE, Buffer.from(to.certificatePem));
   files.set(TLS_KEY, Buffer.from(to.keyPem));
-  return Buffer.from(await packArchive({ ...backup, files }, backup.home, new Date(backup.madeAt))).toString('base64');
+  const archive = await packArchive({ ...backup, config, files }, backup.home, new Date(backup.madeAt));
+  return Buffer.from(archive).toString('base64');
 }
 
 /** On the machine. The home gets no store. @throws Problem `REFUSED`, `FILE`, `backup`, `key` */

@@ -1,6 +1,6 @@
 /**
  * The content of a backup: a tar archive of the home's files, after `backup.json`, which says whose
- * they are. `age -d | tar -xp` gives the same files as a restore does.
+ * they are. `age -d | tar -xp` gives the same files as a restore does, but for those of `notify`.
  *
  * Anybody who knows a public backup key can make an archive for it. So an archive is unpacked in
  * memory, and refused if it has anything that a backup would not have.
@@ -14,7 +14,7 @@ import type { BadChain } from '../bad-chains.js';
 import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
-import { jsonIn, renderJson } from '../files/json.js';
+import { base64, jsonIn, renderJson } from '../files/json.js';
 import type { EpochName } from '../keystore/share-sets.js';
 import { FIRST_MANIFEST_VERSION } from '../migrate/old-fields.js';
 import { type HomeFiles, IN_HOME, isBackupPath, MANIFEST_FILE, namedFiles } from './contents.js';
@@ -32,6 +32,8 @@ const manifestSchema = z.object({
   epoch: z.object({ number: z.int().min(1), name: z.string().regex(/^([0-9a-f]{16})?$/) }),
   /** So that a missing one is noticed. */
   files: z.array(z.string()).max(BACKUP_FILES_MAX),
+  /** The files of `notify`, by their paths. Release 0.4.0 passes over this field, and would refuse them as entries. */
+  notify: z.record(z.string(), z.base64()).default({}),
 });
 
 export interface Archive {
@@ -47,16 +49,20 @@ export interface Archive {
 
 /** @param home - absolute */
 export async function packArchive(
-  { epoch, files, knownRecords = [] }: Pick<Snapshot, 'epoch' | 'files' | 'knownRecords'>,
+  { config, epoch, files: all, knownRecords = [] }: Pick<Snapshot, 'config' | 'epoch' | 'files' | 'knownRecords'>,
   home: string,
   now: Date,
 ): Promise<Uint8Array> {
+  const { inside } = namedFiles(home, { ...config, notify: undefined });
+  const files = new Map([...all].filter(([path]) => isBackupPath(path, inside)));
+  const ofNotify = [...all].filter(([path]) => !files.has(path));
   const manifest: z.input<typeof manifestSchema> = {
     ...manifestPart(knownRecords),
     madeAt: now.toISOString(),
     home,
     epoch: { number: epoch.number, name: epoch.name },
     files: [...files.keys()],
+    notify: Object.fromEntries(ofNotify.map(([path, content]) => [path, base64(content)])),
   };
   const file = (name: string, body: Uint8Array) => ({
     header: { name, size: body.length, mode: 0o600, mtime: now },
@@ -103,6 +109,10 @@ export async function unpackArchive(source: string, content: Uint8Array): Promis
     if (entry === described || type === 'directory') continue;
     if (type !== 'file' || files.has(name) || !manifest.files.includes(name)) throw damaged(source, foreign(name));
     files.set(name, entry.data ?? new Uint8Array());
+  }
+  for (const [path, content] of Object.entries(manifest.notify)) {
+    if (files.has(path)) throw damaged(source, foreign(path));
+    files.set(path, Buffer.from(content, 'base64'));
   }
   const missing = [IN_HOME.config, ...manifest.files].find((path) => !files.has(path));
   if (missing !== undefined) throw damaged(source, `${missing} is missing in it`);

@@ -54,7 +54,8 @@ export async function backUpHome(context: HomeContext, request: BackupRequest): 
   const warnings = [
     ...keyless.map(({ chainId }) => `The home has no key share of ${chainId}, so the backup has none`),
     ...leftOut.map(
-      (path) => `quorumsign.yaml names ${path}, which is not in the home, or hidden. The backup does not have it`,
+      (path) =>
+        `quorumsign.yaml names ${path}, which is not in the home, or hidden, or unusable. The backup does not have it`,
     ),
     ...made.damaged.map(
       ({ path, problem }) => `shares/${path} is damaged in the home, and so in the backup: ${problem}`,

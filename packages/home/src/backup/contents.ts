@@ -3,7 +3,8 @@
  * archive can bring no store, and no path that leaves the home.
  */
 
-import { isAbsolute, normalize, relative, resolve } from 'node:path';
+import { isAbsolute, relative, resolve } from 'node:path';
+import { receiverEntries } from '../config/notify-entry.js';
 import type { Config } from '../config/schema.js';
 import { homePaths } from '../home-paths.js';
 import { type CopiedShare, isShareCopyPath, type ShareCopy } from '../keystore/share-copy.js';
@@ -40,12 +41,13 @@ export function isStoreName(name: string): boolean {
 }
 
 /**
- * The certificates, keys and passwords that the configuration names.
+ * The certificates, keys, passwords and tokens that the configuration names. `named-files.test.ts` walks the schema, and
+ * fails for a new setting that is not here.
  *
  * @param home - where the home is, or was
  * @returns `inside` is relative to the home
  */
-export function namedFiles(home: string, { chains, audit }: Config): { inside: string[]; outside: string[] } {
+export function namedFiles(home: string, { chains, audit, notify }: Config): { inside: string[]; outside: string[] } {
   const ofNodes = chains
     .flatMap(({ nodes }) => nodes)
     .flatMap((node) => (node.kind === 'listen' && node.tls.mode !== 'none' ? [node.tls] : []))
@@ -55,17 +57,25 @@ export function namedFiles(home: string, { chains, audit }: Config): { inside: s
     .flatMap((each) => [each.caFile, each.headersFile, each.passwordFile]);
   const { passwordFile, sentinelPasswordFile, caFile, certificateFile, keyFile } = audit.redis ?? {};
   const ofRedis = [passwordFile, sentinelPasswordFile, caFile, certificateFile, keyFile];
-  const all = [...new Set([...ofNodes, ...ofEndpoints, ...ofRedis])].filter((each) => each !== undefined);
+  const ofReceivers = receiverEntries(notify).map(({ file }) => file);
+  const all = [...new Set([...ofNodes, ...ofEndpoints, ...ofRedis, ...ofReceivers])].filter(
+    (each) => each !== undefined,
+  );
   return {
-    inside: all.filter((path) => isInside(home, path)).map((path) => relative(resolve(home), resolve(home, path))),
+    inside: all.filter((path) => isInside(home, path)).map((path) => pathIn(home, path)),
     outside: all.filter((path) => !isInside(home, path)),
   };
 }
 
 /** By the names alone. @param path - absolute, or relative to the folder */
 export function isInside(folder: string, path: string): boolean {
-  const way = normalize(relative(resolve(folder), resolve(folder, path)));
+  const way = pathIn(folder, path);
   return way.split('/')[0] !== '..' && !isAbsolute(way);
+}
+
+/** Relative to the folder. It begins with `..` if it lies outside. */
+export function pathIn(folder: string, path: string): string {
+  return relative(resolve(folder), resolve(folder, path));
 }
 
 export function shareCopyOf(files: HomeFiles): ShareCopy {

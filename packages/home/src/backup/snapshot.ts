@@ -14,7 +14,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { asUtf8, errnoOf, isMissing, isProblem, type Problem, readInput, refused } from '@quorumsign/base';
 import { KEYS_MAX, type KnownRecord } from '@quorumsign/core';
 import { hasShareAmong } from '../config/load-config.js';
+import { receiverEntries } from '../config/notify-entry.js';
 import { parseUsableConfig, type UsableConfig } from '../config/parse-config.js';
+import { SECRET_BYTES_MAX } from '../config/read-receivers.js';
 import type { Config } from '../config/schema.js';
 import { KEY_FILE_BYTES_MAX } from '../files/private-file.js';
 import { badFile } from '../files/problems.js';
@@ -23,7 +25,7 @@ import { fileProblem } from '../files/text-file.js';
 import { type CopiedShare, listCopiedShares } from '../keystore/share-copy.js';
 import type { EpochName } from '../keystore/share-sets.js';
 import { staleFileSources } from '../keystore/stale-keys.js';
-import { type HomeFiles, IN_HOME, isBackupPath, isOfEpoch, namedFiles, shareCopyOf } from './contents.js';
+import { type HomeFiles, IN_HOME, isBackupPath, isOfEpoch, namedFiles, pathIn, shareCopyOf } from './contents.js';
 import { manifestPart, readKnownRecords } from './known-records.js';
 
 /** Two files for each key in six epochs, its sealed seed, and four for its nodes. A file has a few kB. */
@@ -94,7 +96,7 @@ async function readOnce(home: string, epoch: EpochName, parsed: Map<string, Usab
   const { config, bad } = parsed.getOrInsertComputed(JSON.stringify([text.toString('latin1'), sharePaths]), () =>
     parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile, hasShareAmong(sharePaths)),
   );
-  const { inside, outside } = namedFiles(home, config);
+  const { inside, outside } = namedFiles(home, { ...config, notify: undefined });
   const sources = await sourcesIn(home);
   const found = [
     ...sharePaths,
@@ -117,14 +119,28 @@ async function readOnce(home: string, epoch: EpochName, parsed: Map<string, Usab
     return { path, content };
   });
   for (const each of read) if (each !== undefined) files.set(each.path, each.content);
+  const leftOut = [...outside, ...inside.filter((path) => !files.has(path))];
+  for (const { service, file } of receiverEntries(config.notify)) {
+    const path = pathIn(home, file);
+    const content = files.get(path) ?? (await readReceiverFile(home, path));
+    // The path may be a token that was pasted in its place.
+    if (content === undefined) leftOut.push(`the file of notify.${service}`);
+    else files.set(path, content);
+  }
   const hash = createHash('sha256').update(`${epoch.number}-${epoch.name}`);
   for (const [path, content] of files) hash.update(`\n${path}\n${content.length}\n`).update(content);
   const shares = listCopiedShares(shareCopyOf(files));
   const others = shares.flatMap((share) => (isOfEpoch(share, epoch) ? [] : (share.epoch?.number ?? [])));
   const otherEpochs = [...new Set(others)].sort((a, b) => a - b);
-  const leftOut = [...outside, ...inside.filter((path) => !files.has(path))];
   const invalidChains = bad.all.map(({ chainId }) => chainId);
   return { config, epoch, otherEpochs, files, shares, digest: hash.digest('hex'), leftOut, invalidChains };
+}
+
+/** A cosigner runs beside a bad one, and `cluster apply` writes it again. So it must stop no snapshot. */
+async function readReceiverFile(home: string, path: string): Promise<Buffer | undefined> {
+  if (!isBackupPath(path, [path])) return undefined;
+  const content = await readIfThere(join(home, path)).catch(() => undefined);
+  return content !== undefined && content.length <= SECRET_BYTES_MAX ? content : undefined;
 }
 
 /** A backup has the keys that a start would use, whatever old files were copied over them. */

@@ -175,7 +175,7 @@ export function planBackup(draft: Draft, machine: Seen): void {
   const { name, backup, settings } = machine;
   const changes =
     steps.some(({ kind }) => kind === 'deal' || kind === 'generate') ||
-    isPlanned(draft, name, 'accept', 'admit', 'approve', 'settings', 'certificate');
+    isPlanned(draft, name, 'accept', 'admit', 'approve', 'settings', 'tokens', 'certificate');
   const isFetched = wanted.fetched.some(({ cosigner, content }) => cosigner === name && content === backup);
   if (!changes && (backup === undefined || isFetched)) return;
   const willHaveKey =
