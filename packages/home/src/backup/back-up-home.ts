@@ -1,10 +1,12 @@
 /** A backup that an operator asks for: what seals it, where it goes, and what it lacks. The cosigner may be running. */
 
 import { mkdir } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { usageError } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { assertNotRootIn } from '../checks/permissions.js';
 import type { ConfiguredHome, HomeContext, Warn } from '../context.js';
+import { syncFolder } from '../files/private-file.js';
 import type { Seal } from '../keystore/sealed-file.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase/find.js';
 import { assertNotRetired } from '../retired.js';
@@ -46,7 +48,11 @@ export async function backUpHome(context: HomeContext, request: BackupRequest): 
   const seal = await chooseSeal(snapshot, request, context);
   const making = { home, config, snapshot, seal, frost: await loadFrost(), now: context.now() };
   // Only its last part, so that a disk that is not mounted is noticed. The next step reports a failure.
-  if (request.out !== undefined && out !== '-') await mkdir(out, { mode: 0o700 }).catch(() => undefined);
+  if (request.out !== undefined && out !== '-')
+    await mkdir(out, { mode: 0o700 }).then(
+      () => syncFolder(dirname(resolve(out))),
+      () => undefined,
+    );
   const made = out === '-' ? await sendBackup(making, request.send) : await writeBackup(making, out);
   const { epoch, otherEpochs, leftOut } = snapshot;
   const held = snapshot.shares.filter((share) => isOfEpoch(share, epoch)).map(({ chainId }) => chainId);

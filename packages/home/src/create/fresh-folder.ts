@@ -9,7 +9,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { errnoOf, Problem } from '@quorumsign/base';
 import type { HomeContext } from '../context.js';
 import { keepOutOfGit } from '../files/git-ignore.js';
-import { makePrivateFolder } from '../files/private-file.js';
+import { makePrivateFolder, syncFolder } from '../files/private-file.js';
 
 /**
  * Checks that nothing would be overwritten. `writeFreshFolder` checks this again at the end.
@@ -32,14 +32,31 @@ export async function assertNothingThere(out: string): Promise<void> {
 
 /**
  * @param fill - writes into the folder that will get the final name
- * @throws Problem `WOULD_OVERWRITE`, `FILE`; any error of `fill`
+ * @param undo - is called if the folder does not get that name. After any later failure, it is there and complete
+ * @throws Problem `WOULD_OVERWRITE`, `FILE`, `KEY_FILE_UNUSABLE`; any error of `fill`
  */
 export async function writeFreshFolder(
   folder: string,
   context: HomeContext,
   fill: (building: string) => Promise<void>,
+  undo?: () => Promise<void>,
 ): Promise<void> {
   const out = resolve(folder);
+  await fillAndRename(out, context, fill).catch(async (error: unknown) => {
+    await undo?.();
+    throw error;
+  });
+  // A loss of power could bring back the temporary name, and the next run would delete the keys under it.
+  await syncFolder(dirname(out));
+  // No run has finished with these, so nothing uses the keys or shares in them.
+  for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true, force: true });
+}
+
+async function fillAndRename(
+  out: string,
+  context: HomeContext,
+  fill: (building: string) => Promise<void>,
+): Promise<void> {
   await assertNothingThere(out);
   const building = await makeBeside(out, context);
   try {
@@ -57,8 +74,6 @@ export async function writeFreshFolder(
     await rm(building, { recursive: true, force: true });
     throw error;
   }
-  // No run has finished with these, so nothing uses the keys or shares in them.
-  for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true, force: true });
 }
 
 /** Tries the first step of `writeFreshFolder`, and undoes it. @throws Problem `FILE` */
@@ -68,7 +83,8 @@ export async function assertMakeable(out: string, context: HomeContext): Promise
 
 async function makeBeside(out: string, context: HomeContext): Promise<string> {
   const building = `${out}.${Buffer.from(context.randomBytes(6)).toString('hex')}.tmp`;
-  await makePrivateFolder(building).catch((error: unknown) => {
+  await makePrivateFolder(building).catch(async (error: unknown) => {
+    await rmdir(building).catch(() => undefined); // It is there if only the sync has failed.
     throw outError(out, error);
   });
   return building;

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { asUtf8, errnoOf, isMissing, isProblem, Problem, readInput } from '@quorumsign/base';
 import { type FileKind, isFileOpenToOthers } from '@quorumsign/net/pki';
 import { malformed } from './problems.js';
@@ -183,16 +183,18 @@ function isSpace(byte: number): boolean {
   return byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 }
 
-/** Makes a folder, and those above it, with mode 0700. @throws the error of the file system */
+/** Makes a folder, and those above it, with mode 0700, and syncs their names. @throws the error of the file system */
 export async function makePrivateFolder(folder: string): Promise<void> {
-  try {
-    await mkdir(folder, { recursive: true, mode: 0o700 });
-  } catch (error) {
+  const first = await mkdir(folder, { recursive: true, mode: 0o700 }).catch(async (error: unknown) => {
     if (!isMissing(error) || dirname(folder) === folder) throw error;
     // Node's recursive call reports a read-only disk or a used-up quota as ENOENT. The plain one names the cause.
     await makePrivateFolder(dirname(folder));
     await mkdir(folder, { mode: 0o700 });
-  }
+    return folder;
+  });
+  if (first === undefined) return;
+  for (let made = resolve(folder); made.startsWith(resolve(first)); made = dirname(made))
+    await syncNames(dirname(made));
 }
 
 /**
@@ -242,16 +244,15 @@ export async function removePrivate(paths: readonly string[]): Promise<void> {
 
 /** Makes the names in a folder durable. @throws Problem `KEY_FILE_UNUSABLE` */
 export async function syncFolder(folder: string): Promise<void> {
-  try {
-    const handle = await open(folder, 'r');
-    try {
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
-  } catch (error) {
+  await syncNames(folder).catch((error: unknown) => {
     throw translate(folder, error);
-  }
+  });
+}
+
+/** The same for a caller with errors of its own. @throws the error of the file system */
+export async function syncNames(folder: string): Promise<void> {
+  const handle = await open(folder, 'r');
+  await handle.sync().finally(() => handle.close());
 }
 
 /** The only place that turns errors of the file system into ours. */

@@ -1,9 +1,10 @@
 /** Looks after the closed files of a history: it removes the oldest, and packs the others. */
 
-import { open, readFile, rename, stat, statfs, unlink } from 'node:fs/promises';
+import { readFile, rename, stat, statfs, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, constants } from 'node:zlib';
+import { syncNames } from '../files/private-file.js';
 import { orMissing } from '../files/problems.js';
 import { addToIndex, trimIndex } from './height-index.js';
 import { listSegments, PACKED, type Segment } from './segments.js';
@@ -79,10 +80,10 @@ export class Keeper {
     const content = await readFile(path);
     const packed = await promisify(brotliCompress)(content, PACKING);
     const unfinished = join(this.#directory, UNFINISHED);
-    await sync(unfinished, packed);
+    await writeFile(unfinished, packed, { mode: 0o600, flush: true });
     await addToIndex(this.#directory, first, content);
     await rename(unfinished, path + PACKED);
-    await sync(this.#directory);
+    await syncNames(this.#directory);
     await unlink(path);
   }
 }
@@ -91,15 +92,4 @@ async function freeBytesAt(directory: string): Promise<number> {
   const { bavail, bsize, blocks } = await statfs(directory);
   // Some network and FUSE file systems report no size at all.
   return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
-}
-
-/** @param content - is written first; none for a directory */
-async function sync(path: string, content?: Uint8Array): Promise<void> {
-  const file = await open(path, content === undefined ? 'r' : 'w', 0o600);
-  try {
-    if (content !== undefined) await file.writeFile(content);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }

@@ -12,7 +12,6 @@ import { loadFrost } from '@quorumsign/frost';
 import { isInside } from '../backup/contents.js';
 import type { HomeContext, Warn } from '../context.js';
 import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
-import { syncFolder } from '../files/private-file.js';
 import { badFile } from '../files/problems.js';
 import { homePaths } from '../home-paths.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
@@ -84,14 +83,9 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
   for (const left of await unfinishedFolders(before?.to ?? out)) await rm(left, { recursive: true });
   const exported = chains.map(({ chainId, address }) => ({ chainId, address }));
   await writeRetirement(home, { at: context.now().toISOString(), to: out, chains: exported });
-  try {
-    await writeFreshFolder(out, context, (building) => writeChains(building, chains, format));
-  } catch (error) {
-    // Nothing is there. If an earlier export was complete, its files may be in use.
-    await writeRetirement(home, before);
-    throw error;
-  }
-  await syncFolder(dirname(out));
+  // Nothing is there then. If an earlier export was complete, its files may be in use.
+  const undo = (): Promise<void> => writeRetirement(home, before);
+  await writeFreshFolder(out, context, (building) => writeChains(building, chains, format), undo);
   if (!(await areExported(out, chains, format, tools)))
     throw badFile(out, "the key that was read back is not the validator's key; export it again, to another directory");
   for (const chainId of leftOut) warn(`The state of ${chainId}: ${stateLine(signer.markOf(chainId), format.signer)}`);

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { isProblem } from '@quorumsign/base';
 import { FrostError } from '@quorumsign/frost';
-import { syncFolder, writePrivateFile } from '../files/private-file.js';
+import { writePrivateFile } from '../files/private-file.js';
 import { homePaths } from '../home-paths.js';
 import { addressOf } from '../keystore/ed25519.js';
 import { readHomeKey } from '../keystore/home-key.js';
@@ -83,8 +83,6 @@ export async function writeChains(
       await writePrivateFile(join(folder, path), key);
     }
   }
-  // A file syncs only the directory that it is in. This one has the names of those.
-  await syncFolder(folder);
 }
 
 /** Whether the key files are there, and give these addresses when they are read again. */

@@ -3,9 +3,9 @@
  * key did not have its public key. Such keys still work, and the next `cluster apply` seals them.
  */
 
-import { lstat, readdir, realpath, rename, stat } from 'node:fs/promises';
+import { lstat, readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removePrivate } from '../files/private-file.js';
+import { removePrivate, renamePrivate } from '../files/private-file.js';
 import { type OfflineSeal, parseBackupKey, readKeyText, replaceOfflineKey } from '../keystore/offline-key.js';
 
 /** `offline` may name a whole stick. */
@@ -38,6 +38,6 @@ export async function sealClearKey(file: string, to: string, seal: OfflineSeal):
   // A link may lead to a stick. The key is sealed there, and gets no copy on this computer.
   const isLink = (await lstat(file)).isSymbolicLink();
   await replaceOfflineKey(isLink ? await realpath(file) : to, text, seal);
-  if (to !== file) await (isLink ? rename(file, to) : removePrivate([file]));
+  if (to !== file) await (isLink ? renamePrivate(file, to) : removePrivate([file]));
   return text;
 }

@@ -6,7 +6,7 @@
  * store are made once, for an empty home. Later the cosigner writes newer ones itself.
  */
 
-import { mkdir, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import { assertKnownVersion, isProblem, Problem, versionKey } from '@quorumsign/base';
 import { newcomerRecords } from '@quorumsign/core';
@@ -14,7 +14,7 @@ import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
-import { isThere, readKeyFile, removePrivate, replacePrivateFile } from '../files/private-file.js';
+import { isThere, makePrivateFolder, readKeyFile, removePrivate, replacePrivateFile } from '../files/private-file.js';
 import { noKeyFile } from '../files/problems.js';
 import { homePaths } from '../home-paths.js';
 import { addressIn, listDiskShares } from '../keystore/disk-shares.js';
@@ -83,7 +83,7 @@ export async function beginMountedHome(
 ): Promise<(() => Promise<void>) | undefined> {
   const { store, shares } = homePaths(home);
   if (await hasStore(store)) return undefined;
-  await mkdir(shares, { recursive: true, mode: 0o700 });
+  await makePrivateFolder(shares);
   await assertFirstEpoch(home);
   const mounted = homePaths(from);
   const isNewcomer = await isThere(mounted.admission);
@@ -109,7 +109,7 @@ export async function copyFirstShares(from: string, home: string): Promise<boole
   const mounted = await findMountedShares(from);
   const present = (await filesIn(shares)).map((file) => basename(file));
   if (present.some((name) => !mounted.has(name))) return false; // An operator has put others there.
-  await mkdir(shares, { recursive: true, mode: 0o700 });
+  await makePrivateFolder(shares);
   for (const [name, file] of mounted)
     if (!present.includes(name)) await replacePrivateFile(join(shares, name), await readMounted(file));
   return present.length === 0;

@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
@@ -12,13 +12,17 @@ import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 /** By inode, which stays over a rename: the size of a file, or the names in a folder. */
 const synced = vi.hoisted(() => new Map<number, number | string[]>());
+/** A sync of a folder fails once it has this name in it. */
+const failing = vi.hoisted((): { name?: string } => ({}));
 vi.mock('node:fs/promises', async (original) => {
   const real = await original<typeof import('node:fs/promises')>();
   const open: typeof real.open = async (path, ...rest) => {
     const handle = await real.open(path, ...rest);
     handle.sync = async () => {
       const found = await handle.stat();
-      synced.set(found.ino, found.isDirectory() ? await real.readdir(path) : found.size);
+      const names = found.isDirectory() ? await real.readdir(path) : undefined;
+      if (names?.some((name) => name === failing.name)) throw Object.assign(new Error('EIO'), { code: 'EIO' });
+      synced.set(found.ino, names ?? found.size);
     };
     return handle;
   };
@@ -31,6 +35,12 @@ vi.resetModules();
 afterAll(() => void vi.resetModules());
 const { shareSetFolder, writeShareSet } = await import('../../src/keystore/share-sets.js');
 const { removeShareSet } = await import('../../src/keystore/spent-shares.js');
+const { writeFreshFolder } = await import('../../src/create/fresh-folder.js');
+const { writePrivateFile } = await import('../../src/files/private-file.js');
+const { sealClearKey } = await import('../../src/migrate/clear-offline-keys.js');
+const { copyFirstShares } = await import('../../src/mounted/home.js');
+const { generateHomeKey } = await import('../../src/keystore/home-key.js');
+const { homeContext, makeCluster } = await import('../homes.js');
 
 const frost = await loadFrost();
 const epoch = { number: 2, name: '00112233aabbccdd' };
@@ -39,6 +49,7 @@ const members = [1, 2].map((identifier) => ({ name: `m${identifier}`, identifier
 let directory: string;
 beforeEach(async () => {
   synced.clear();
+  delete failing.name;
   directory = await mkdtemp(join(tmpdir(), 'quorumsign-power-loss-'));
   const random = (length: number) => Uint8Array.from(randomBytes(length));
   const secret = frost.randomSecret(random);
@@ -62,4 +73,45 @@ it('the shares of an epoch outlast a loss of power as soon as they are written',
 it('destroyed shares do not come back after a loss of power', async () => {
   await removeShareSet(directory, epoch, ['one']);
   expect(await leftOf(directory)).toEqual([]);
+});
+
+/** The names below a folder that a loss of power would take. */
+async function lostBelow(folder: string): Promise<string[]> {
+  const lost: string[] = [];
+  for (const { parentPath, name } of await readdir(folder, { recursive: true, withFileTypes: true })) {
+    const names = await leftOf(parentPath);
+    if (!Array.isArray(names) || !names.includes(name)) lost.push(join(parentPath, name));
+  }
+  // A store syncs through `node:fs`, which has no mock here.
+  return lost.filter((path) => !/\/store(\/|$)/.test(path));
+}
+
+it('a new cluster outlasts a loss of power under its final name, with all its folders', async () => {
+  await makeCluster(join(directory, 'made', 'too', 'cluster'));
+  expect(await lostBelow(directory)).toEqual([]);
+});
+
+it('so do the first shares of a mounted home', async () => {
+  await writePrivateFile(join(directory, 'mounted', 'one.share'), 'a share');
+  await copyFirstShares(join(directory, 'mounted'), join(directory, 'home'));
+  expect(await lostBelow(directory)).toEqual([]);
+});
+
+it('so does the new name of a link to a backup key', async () => {
+  const [key, link] = [join(directory, 'stick', 'key'), join(directory, 'old.key')];
+  await writePrivateFile(key, (await generateHomeKey()).identity);
+  await symlink(key, link);
+  await sealClearKey(link, join(directory, 'new.key'), { passphrase: 'a long passphrase', workFactor: 4 });
+  expect(await leftOf(directory)).toContain('new.key');
+});
+
+it('a folder that has its final name is not undone if that name cannot be synced', async () => {
+  const undo = vi.fn(async () => {});
+  const out = join(directory, 'exported');
+  await expect(writeFreshFolder(out, homeContext(), () => Promise.reject(new Error('no')), undo)).rejects.toThrow('no');
+  expect(undo).toHaveBeenCalledTimes(1);
+  failing.name = 'exported';
+  await expect(writeFreshFolder(out, homeContext(), async () => {}, undo)).rejects.toThrow('EIO');
+  expect(undo).toHaveBeenCalledTimes(1);
+  expect(await readdir(directory)).toContain('exported');
 });
