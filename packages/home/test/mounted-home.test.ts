@@ -94,6 +94,17 @@ describe('an empty volume', () => {
     await expect(begin()).rejects.toThrow('is not for a first start');
   });
 
+  it.each(['{"until":"2026-01-', '{"until":"soon"}', '{}', 'null'])(
+    'is refused with %s as first-start.json',
+    async (text) => {
+      const file = join(made.from, 'first-start.json');
+      await writeFile(file, text);
+      const message = expect.stringMatching(new RegExp(`${file} is damaged.*members change --renew alpha.*--paused`));
+      await expect(begin()).rejects.toMatchObject({ code: 'HOME', message });
+      expect(await readdir(made.home)).not.toContain('store');
+    },
+  );
+
   it('begins again after it was interrupted while its shares were copied, or its store was made', async () => {
     await mkdir(join(made.home, 'shares'), { recursive: true, mode: 0o700 });
     await cp(join(made.from, 'shares', 'one.json'), join(made.home, 'shares', 'one.json'));

@@ -14,6 +14,7 @@ import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
+import { jsonIn } from '../files/json.js';
 import { isThere, makePrivateFolder, readKeyFile, removePrivate, replacePrivateFile } from '../files/private-file.js';
 import { noKeyFile } from '../files/problems.js';
 import { homePaths } from '../home-paths.js';
@@ -125,13 +126,17 @@ async function assertFirstStart(from: string, { cosigner }: Config, now: Date): 
         `quorumsign members change --renew ${cosigner} --out FILE. If too few others are left for that: quorumsign recover`,
     );
   const file = join(from, FIRST_START_FILE);
-  const found: unknown = (await isThere(file)) ? JSON.parse(String(await readMounted(file, false))) : undefined;
-  assertKnownVersion('firstStart', versionKey(found), file);
-  const until = found === undefined ? '' : firstStart.parse(found).until;
-  if (now < new Date(until)) return;
+  let why = `what is in ${from} is not for a first start`;
+  if (await isThere(file)) {
+    const found = jsonIn(String(await readMounted(file, false)));
+    assertKnownVersion('firstStart', versionKey(found), file);
+    const until = firstStart.safeParse(found).data?.until;
+    if (until !== undefined && now < new Date(until)) return;
+    why = until === undefined ? `${file} is damaged` : `what is in ${from} was for a first start until ${until}`;
+  }
   throw new Problem(
     'HOME',
-    `${cosigner} has no store, and what is in ${from} ${until === '' ? 'is not for a first start' : `was for a first start until ${until}`}: ` +
+    `${cosigner} has no store, and ${why}: ` +
       `the cluster may have signed since. If it did, this volume is lost; on another cosigner: quorumsign members change --renew ${cosigner} --out FILE. ` +
       `If no cosigner of the cluster ever signed: start --paused, and there quorumsign store init`,
   );
