@@ -73,6 +73,7 @@ export class HistoryWriter {
   #file: { readonly handle: FileHandle; bytes: number } | undefined;
   #writing: Promise<void> = Promise.resolve();
   #cancelTimer: (() => void) | undefined;
+  #dueMs = 0;
   #isFailing = false;
   #isClosed = false;
 
@@ -117,7 +118,12 @@ export class HistoryWriter {
   }
 
   #writeAfter(ms: number): void {
-    this.#cancelTimer ??= this.#deps.clock.setTimer(ms, () => {
+    const dueMs = this.#deps.clock.nowMs() + ms;
+    // The earlier time counts, but no event hurries the next attempt on a failing disk.
+    if (this.#cancelTimer !== undefined && (this.#dueMs <= dueMs || this.#isFailing)) return;
+    this.#cancelTimer?.();
+    this.#dueMs = dueMs;
+    this.#cancelTimer = this.#deps.clock.setTimer(ms, () => {
       this.#cancelTimer = undefined;
       void this.#write();
     });

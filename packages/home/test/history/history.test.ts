@@ -86,6 +86,52 @@ describe('a history', () => {
     expect((await verifyHistory(directory)).problems).toEqual(['entry 2 was changed', 'entries 6 to 7 are missing']);
   });
 
+  it('lets only signatures wait longer under load, and hurries no attempt on a failing disk', async () => {
+    let clockMs = 0;
+    const timers = new Map<() => void, number>();
+    const clock = {
+      nowMs: () => clockMs,
+      setTimer: (ms: number, callback: () => void) => {
+        timers.set(callback, clockMs + ms);
+        return () => void timers.delete(callback);
+      },
+    };
+    const written = vi.fn();
+    const history = new HistoryWriter(
+      { directory, bytesMax: 1e9, segmentBytes: 1 },
+      { clock, date: () => new Date(nowMs), logger: silentLogger, written },
+    );
+    const fire = (): void => {
+      const due = [...timers.keys()];
+      timers.clear();
+      for (const callback of due) callback();
+    };
+    const other: HistoryEvent = { kind: 'leader', leader: 'beta', term: '2' };
+    /** @returns when the write is due if another event comes so long after some signatures */
+    const dueAfter = async (ms: number): Promise<number[]> => {
+      clockMs = 0;
+      for (const event of heights(1, 3)) history.add(event);
+      clockMs = ms;
+      history.add(other);
+      const due = [...timers.values()];
+      written.mockClear();
+      fire();
+      await vi.waitUntil(() => written.mock.calls.length > 0, 30_000);
+      return due;
+    };
+    expect(await dueAfter(5)).toEqual([20]);
+    expect(await dueAfter(5)).toEqual([25]);
+    expect(await dueAfter(95)).toEqual([100]);
+    await rename(directory, `${directory}.moved`);
+    await writeFile(directory, 'a file in place of the folder');
+    history.add(other);
+    fire();
+    await vi.waitUntil(() => timers.size > 0, 30_000);
+    history.add(other);
+    expect([...timers.values()]).toEqual([5095]);
+    await history.close();
+  });
+
   it('keeps events in memory while the disk takes none, and counts those that it drops', async () => {
     const timers: (() => void)[] = [];
     const clock = {
