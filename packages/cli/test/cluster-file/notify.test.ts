@@ -26,7 +26,10 @@ it('apply carries the tokens, a new one needs no restart, and none is in a log, 
   for (const service of Object.keys(notify)) expect(mocks.got[service], service).toHaveLength(3);
 
   writeFileSync(join(lab.desk, notify.slack), `${mocks.url}/revoked/${SECRET}`);
-  expect(kinds(await lab.apply())).toEqual(Array(3).fill('tokens'));
+  const changed = await lab.apply();
+  expect(kinds(changed)).toEqual(Array(3).fill('tokens'));
+  expect(changed.steps.filter(({ kind }) => kind === 'backup')).toHaveLength(3);
+  expect((await lab.plan()).steps).toEqual([]);
   rmSync(join(lab.cluster.home('beta'), 'notify', 'webhook'));
   const tested = await lab.cluster.command('beta', 'notify', 'test');
   expect(tested.code).toBe(1);
