@@ -23,7 +23,7 @@ describe('a cosigner whose port is used by another process', () => {
     server.close();
     expect(code, err).toBe(1);
     expect(err).toContain(
-      `LISTEN: cannot listen on 127.0.0.1:${port} (EADDRINUSE); ` +
+      `LISTEN: cannot listen on 127.0.0.1:${port}: another process listening there (EADDRINUSE); ` +
         'check peer.listen and that no other process holds the port',
     );
     expect(err).not.toContain('"msg":"started"');

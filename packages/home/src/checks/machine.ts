@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { Problem } from '@quorumsign/base';
-import { parseListenAddress } from '@quorumsign/net/http';
+import { listen, parseListenAddress } from '@quorumsign/net/http';
 import { SOCKET_PATH_BYTES_MAX } from '@quorumsign/privval';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
@@ -38,13 +38,7 @@ export async function checkPorts({ peer, http, chains }: Config, bad?: BadChains
 
 async function tryAddress(address: string, code: 'LISTEN' | 'LISTEN_FAILED'): Promise<void> {
   const server = createServer((socket) => socket.destroy());
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (cause: NodeJS.ErrnoException) => {
-      const next = code === 'LISTEN' ? '' : '; check that the address is on this machine and not in use';
-      reject(new Problem(code, `cannot listen on ${address} (${cause.code ?? cause.message})${next}`, { cause }));
-    });
-    server.listen(parseListenAddress(address), resolve);
-  });
+  await listen(server, parseListenAddress(address), address, code);
   await new Promise<void>((resolve) => server.close(() => resolve()));
 }
 

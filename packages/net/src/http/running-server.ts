@@ -1,14 +1,11 @@
 /**
  * The common part of the HTTP server and the admin server. Silent connections cannot block other
- * clients. `listen` waits until the server listens, and translates its errors. `stopServer` leaves
- * no connection open.
+ * clients. `stopServer` leaves no connection open.
  */
 
 import { createServer, type RequestListener, type Server } from 'node:http';
-import type { ListenOptions, Socket } from 'node:net';
-import { Problem } from '@quorumsign/base';
+import type { Socket } from 'node:net';
 import { ConnectionPlaces } from '../port-guard/connection-places.js';
-import { reasonOf } from './socket-errors.js';
 
 export interface RunningServer {
   /** The actual address: `HOST:PORT` or the socket path. */
@@ -63,25 +60,6 @@ function oneAtATime(respond: RequestListener): RequestListener {
     else if (response.socket === null) response.once('socket', () => queueMicrotask(() => respond(request, response)));
     else respond(request, response);
   };
-}
-
-/** @throws Problem `LISTEN_FAILED` */
-export async function listen(server: Server, options: ListenOptions, address: string): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    const failed = (cause: Error): void =>
-      reject(
-        new Problem(
-          'LISTEN_FAILED',
-          `cannot listen on ${address}: ${reasonOf(cause)}; free that address or configure another`,
-          { cause },
-        ),
-      );
-    server.once('error', failed);
-    server.listen(options, () => {
-      server.off('error', failed);
-      resolve();
-    });
-  });
 }
 
 export async function stopServer(server: Server): Promise<void> {

@@ -8,14 +8,14 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { Server, type ServerDuplexStream, status } from '@grpc/grpc-js';
-import { type Clock, type Logger, messageOf, Problem, Throttle, ThrottledLog } from '@quorumsign/base';
+import { type Clock, type Logger, messageOf, Throttle, ThrottledLog } from '@quorumsign/base';
 import { formatAddress } from '../dial/dial-failure.js';
 import { guardStreams } from '../grpc-guard/guarded-streams.js';
 import { createSocketInjector } from '../grpc-guard/socket-injector.js';
+import { listen } from '../http/listen.js';
 import { ConnectionPlaces, peerKey } from '../port-guard/connection-places.js';
 import { HANDSHAKE_TIMEOUT_MS, LINGER_MS } from './connection.js';
 import {
@@ -122,10 +122,7 @@ export class PeerListener {
   async start(): Promise<void> {
     const { host, port } = this.#options;
     // Without a host it takes `::`, or 0.0.0.0 on a system without IPv6.
-    this.#tls.listen({ host: host === '::' ? undefined : host, port });
-    await once(this.#tls, 'listening').catch((cause: NodeJS.ErrnoException) => {
-      throw new Problem('LISTEN', `cannot listen on ${host}:${port} (${cause.code ?? cause.message})`, { cause });
-    });
+    await listen(this.#tls, { host: host === '::' ? undefined : host, port }, formatAddress(host, port), 'LISTEN');
     this.#tls.on('error', (error) => this.#logger.error({ reason: error.message }, 'peer listener failed'));
   }
 

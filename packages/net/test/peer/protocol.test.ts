@@ -297,7 +297,9 @@ describe('limits and lifecycle', () => {
     const listen = `127.0.0.1:${typeof bound === 'object' ? bound?.port : 0}`;
     const transport = createGrpcTransport(lab.options('beta', { listen }), realDependencies());
     const start = transport.start(new Recorder(() => 0));
-    await expect(start).rejects.toThrow(`LISTEN: cannot listen on ${listen} (EADDRINUSE)`);
+    await expect(start).rejects.toThrow(
+      `LISTEN: cannot listen on ${listen}: another process listening there (EADDRINUSE)`,
+    );
     await transport.stop();
     blocker.close();
   });

@@ -11,7 +11,6 @@
  */
 
 import { constants } from 'node:crypto';
-import { once } from 'node:events';
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import {
   createServer as createTlsServer,
@@ -19,7 +18,8 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from 'node:tls';
-import { type HostPort, isProblem, Problem } from '@quorumsign/base';
+import { type HostPort, isProblem } from '@quorumsign/base';
+import { listen } from '@quorumsign/net/http';
 import { checkNodeCertificate, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from '@quorumsign/net/pki';
 import { ConnectionPlaces, peerKey } from '@quorumsign/net/port-guard';
 import { formatGrpcListen } from '../channel/node-address.js';
@@ -80,12 +80,7 @@ export class NodeListener {
 
   /** @throws Problem `LISTEN_FAILED` */
   async start(): Promise<void> {
-    this.#server.listen({ host: this.#listen.host, port: this.#listen.port });
-    await once(this.#server, 'listening').catch((cause: NodeJS.ErrnoException) => {
-      const failed = `cannot listen on ${formatGrpcListen(this.#listen)} (${cause.code ?? cause.message})`;
-      const next = 'check that the address is on this machine and not in use';
-      throw new Problem('LISTEN_FAILED', `${failed}; ${next}`, { cause });
-    });
+    await listen(this.#server, this.#listen, formatGrpcListen(this.#listen));
     this.#server.on('error', (error) => this.#deps.logger.error({ reason: error.message }, 'server for nodes failed'));
   }
 
