@@ -10,21 +10,13 @@ import { linesOf, listSegments } from './segments.js';
 type SignedEntry = Extract<HistoryEntry, { kind: 'signed' }>;
 
 /**
+ * It reads no file twice.
+ *
  * @param filesMax - only so many of the newest files are read; default all
- * @returns the last signatures of a chain, newest first, and at most `count`. All have the same
+ * @returns the last signatures of each chain, newest first, and at most `count`. All have the same
  *   reset number
  * @throws Problem `NEWER_RELEASE` if an event among them may be a signature that this release cannot read
  */
-export async function lastSigned(
-  directory: string,
-  chain: string,
-  count: number,
-  filesMax?: number,
-): Promise<SignedEntry[]> {
-  return (await lastSignedOfEach(directory, [chain], count, filesMax)).get(chain) ?? [];
-}
-
-/** As {@link lastSigned} for each chain, but it reads no file twice. */
 export async function lastSignedOfEach(
   directory: string,
   chains: readonly string[],

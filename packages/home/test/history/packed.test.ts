@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../src/history/event.js';
 import { findBefore, findHeight, PACKED_FILES_MAX } from '../../src/history/find-height.js';
 import { FREE_BYTES_MIN, KEPT_BYTES_MIN, Keeper } from '../../src/history/keeper.js';
-import { lastSigned, lastSignedOfEach } from '../../src/history/last-signed.js';
+import { lastSignedOfEach } from '../../src/history/last-signed.js';
 import { historyBegin, readHistory, verifyHistory } from '../../src/history/reader.js';
 import { HistoryTail } from '../../src/history/tail.js';
 import { HistoryWriter } from '../../src/history/writer.js';
@@ -128,14 +128,14 @@ describe('a search in a packed history', () => {
   it('opens only the files that have the height, or other events of that time', async () => {
     for (let file = 3; file < FILES - 2; file++) await truncate(packed(file), 20);
     expect(await find('one', 11n, 2)).toEqual({ found: ['11', '12', 'leader'], leftOut: [] });
-    expect(await lastSigned(directory, 'quiet', 64)).toMatchObject([{ height: '7' }]);
+    expect((await lastSignedOfEach(directory, ['quiet'], 64)).get('quiet')).toMatchObject([{ height: '7' }]);
     expect((await find('one', 41n)).leftOut).toEqual([expect.stringContaining('is damaged')]);
   });
 
   it('finds the same without the index', async () => {
     await removeIndex();
     expect(await find('one', 101n)).toEqual({ found: ['101', '102'], leftOut: [] });
-    expect(await lastSigned(directory, 'quiet', 64)).toMatchObject([{ height: '7' }]);
+    expect((await lastSignedOfEach(directory, ['quiet'], 64)).get('quiet')).toMatchObject([{ height: '7' }]);
   });
 
   it('ends at its limit, and says so', async () => {
@@ -155,9 +155,9 @@ describe('a search in a packed history', () => {
     await writeFile(plain(5), text.replace('"version":1}', `"version":${FORMATS.event.version + 1}}`));
     await removeIndex();
     await writeOneFile([signed(999)], FILES);
-    await expect(lastSigned(directory, 'quiet', 1)).rejects.toThrow('NEWER_RELEASE');
+    await expect(lastSignedOfEach(directory, ['quiet'], 1)).rejects.toThrow('NEWER_RELEASE');
     await truncate(packed(6), 20);
-    await expect(lastSigned(directory, 'quiet', 1)).rejects.toMatchObject({ code: 'HISTORY_DAMAGED' });
+    await expect(lastSignedOfEach(directory, ['quiet'], 1)).rejects.toMatchObject({ code: 'HISTORY_DAMAGED' });
   });
 });
 

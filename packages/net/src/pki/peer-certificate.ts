@@ -8,11 +8,11 @@
  * chain. The identity of a peer must not depend on the options of a library two layers below.
  */
 
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { Problem } from '@quorumsign/base';
 import { type CosignerIdentity, parseIdentityUri } from './cosigner-identity.js';
 import { CLIENT_AUTH, isIssuedBy, oneLine, SERVER_AUTH } from './one-certificate.js';
-import { parseCertificateDer, parseCertificatesPem } from './pem.js';
+import { parseCertificatesPem } from './pem.js';
 import { expired, notOfClusterCa, notYetValid, quoted } from './problems.js';
 
 export interface PeerCertificatePolicy {
@@ -32,16 +32,14 @@ export interface PeerCertificatePolicy {
 /**
  * Checks a peer's certificate and returns the cosigner's name.
  *
- * @param certificate - DER, or Node's parsed form
  * @throws Problem `CERTIFICATE_MALFORMED`, `CHAIN`, `EXPIRED`, `NOT_YET_VALID`, `USAGE`, `SAN`,
  *   `CLUSTER`, `NAME_UNKNOWN`
  */
-export function checkPeerCertificate(certificate: Uint8Array | X509Certificate, policy: PeerCertificatePolicy): string {
+export function checkPeerCertificate(certificate: X509Certificate, policy: PeerCertificatePolicy): string {
   const what = policy.what ?? 'peer certificate';
-  const parsed = certificate instanceof X509Certificate ? certificate : parseCertificateDer(what, certificate);
-  checkChain(what, parsed, policy);
-  checkUsage(what, parsed);
-  const { cluster, cosigner } = readIdentity(what, parsed);
+  checkChain(what, certificate, policy);
+  checkUsage(what, certificate);
+  const { cluster, cosigner } = readIdentity(what, certificate);
   if (cluster !== policy.cluster) {
     throw new Problem('CLUSTER', `it is of cluster "${cluster}", not of "${policy.cluster}"`, { place: what });
   }

@@ -72,17 +72,6 @@ export function parseCertificatesPem(what: string, pem: string, countMax = AUTHO
 }
 
 /**
- * Parses one DER certificate. Refuses trailing bytes.
- *
- * @throws Problem `CERTIFICATE_MALFORMED`
- */
-export function parseCertificateDer(what: string, der: Uint8Array): X509Certificate {
-  const certificate = decodeCertificate(der);
-  if (!certificate?.raw.equals(der)) throw malformed(what, 'bytes that do not decode, or do not belong to it');
-  return certificate;
-}
-
-/**
  * Parses exactly one unencrypted PKCS #8 key on P-256.
  *
  * @throws Problem `KEY_MALFORMED`

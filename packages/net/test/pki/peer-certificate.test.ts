@@ -3,14 +3,14 @@ import { isProblem } from '@quorumsign/base';
 import { describe, expect, it } from 'vitest';
 import { createClusterAuthority, issueCosignerCertificate } from '../../src/pki/certificate-authority.js';
 import { checkPeerCertificate } from '../../src/pki/peer-certificate.js';
+import { decodeCertificate } from '../../src/pki/pem.js';
 import { AUTHORITY, CLUSTER, issueOdd, NOW, type OddCertificate } from './certificates.js';
 
 const POLICY = { caPem: AUTHORITY.certificatePem, cluster: CLUSTER, allowedNames: ['beta', 'gamma'], now: NOW };
 const BETA_URI = 'quorumsign://my-validator/beta';
 const issue = (cluster: string, cosigner: string, authority = AUTHORITY) =>
   issueCosignerCertificate({ authority, cluster, cosigner, now: NOW });
-const der = (pem: string) => new X509Certificate(pem).raw;
-const beta = der((await issue(CLUSTER, 'beta')).certificatePem);
+const beta = new X509Certificate((await issue(CLUSTER, 'beta')).certificatePem);
 
 function codeOf(act: () => unknown): string {
   try {
@@ -25,7 +25,6 @@ function codeOf(act: () => unknown): string {
 describe('checkPeerCertificate', () => {
   it('returns the name of a cosigner of this cluster', () => {
     expect(checkPeerCertificate(beta, POLICY)).toBe('beta');
-    expect(checkPeerCertificate(new X509Certificate(beta), POLICY)).toBe('beta');
   });
 
   it('accepts any of several authorities, as during a rotation', async () => {
@@ -37,7 +36,7 @@ describe('checkPeerCertificate', () => {
 
   it('ignores names of other kinds', async () => {
     const odd = await issueOdd({ uris: [BETA_URI], dns: ['beta.example'] });
-    expect(checkPeerCertificate(der(odd.certificatePem), POLICY)).toBe('beta');
+    expect(checkPeerCertificate(new X509Certificate(odd.certificatePem), POLICY)).toBe('beta');
   });
 
   it.each<[string, OddCertificate, string]>([
@@ -59,13 +58,13 @@ describe('checkPeerCertificate', () => {
     ['a future begin', { uris: [BETA_URI], notBefore: new Date(NOW.getTime() + 1000) }, 'NOT_YET_VALID'],
   ])('refuses %s', async (_, odd, code) => {
     const { certificatePem } = await issueOdd(odd);
-    expect(codeOf(() => checkPeerCertificate(der(certificatePem), POLICY))).toBe(code);
+    expect(codeOf(() => checkPeerCertificate(new X509Certificate(certificatePem), POLICY))).toBe(code);
   });
 
   it('refuses a foreign authority of the same name', async () => {
     const foreign = await createClusterAuthority({ cluster: CLUSTER, now: NOW });
     const { certificatePem } = await issue(CLUSTER, 'beta', foreign);
-    expect(() => checkPeerCertificate(der(certificatePem), POLICY)).toThrow(
+    expect(() => checkPeerCertificate(new X509Certificate(certificatePem), POLICY)).toThrow(
       /^CHAIN: peer certificate: this is a certificate issued by "CN=Quorumsign CA my-validator", not a certificate from the cluster's CA/,
     );
   });
@@ -85,20 +84,17 @@ describe('checkPeerCertificate', () => {
     );
   });
 
-  it('refuses every truncation and every flipped bit, and trailing bytes', () => {
-    for (let length = 0; length < beta.length; length++) {
-      expect(codeOf(() => checkPeerCertificate(beta.subarray(0, length), POLICY))).toBe('CERTIFICATE_MALFORMED');
-    }
-    expect(codeOf(() => checkPeerCertificate(Buffer.concat([beta, Buffer.of(0)]), POLICY))).toBe(
-      'CERTIFICATE_MALFORMED',
-    );
-    for (let bit = 0; bit < beta.length * 8; bit++) {
-      const flipped = Buffer.from(beta);
+  it('refuses every flipped bit', () => {
+    for (let bit = 0; bit < beta.raw.length * 8; bit++) {
+      const flipped = Buffer.from(beta.raw);
       flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
-      expect(
-        codeOf(() => checkPeerCertificate(flipped, POLICY)),
-        `bit ${bit}`,
-      ).toMatch(/^(CERTIFICATE_MALFORMED|CHAIN)$/);
+      // TLS refuses what OpenSSL cannot read.
+      const read = decodeCertificate(flipped);
+      if (read !== undefined)
+        expect(
+          codeOf(() => checkPeerCertificate(read, POLICY)),
+          `bit ${bit}`,
+        ).toBe('CHAIN');
     }
   });
 
