@@ -98,7 +98,7 @@ export { fileProblem, readFileAsIs, readTextFile } from './files/text-file.js';
 export { hashes } from './hashes.js';
 export { homePaths } from './home-paths.js';
 export { type HorcruxHome, openHorcruxHome } from './horcrux/horcrux-home.js';
-export { type ImportedShard, type ImportRequest, importShards } from './horcrux/import-shards.js';
+export { type ImportedShard, importShards } from './horcrux/import-shards.js';
 export { writePublicShard, writePublicShards } from './horcrux/public-shards.js';
 export { readShards, shardFilesByChain } from './horcrux/read-shards.js';
 export { chooseFormat, type FormatRequest, horcruxSize } from './key-commands/export-formats.js';

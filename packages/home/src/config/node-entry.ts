@@ -4,8 +4,7 @@
  */
 
 import { resolve } from 'node:path';
-import { messageOf } from '@quorumsign/base';
-import { parseListenAddress } from '@quorumsign/net/http';
+import { type HostPort, messageOf, parseHostPort } from '@quorumsign/base';
 import { parseFingerprint, parseSubjectAltName } from '@quorumsign/net/pki';
 import { type NodeServerTls, parseNodeAddress } from '@quorumsign/privval';
 import { z } from 'zod';
@@ -58,14 +57,9 @@ function grpcListenProblem(text: string): string | undefined {
 }
 
 /** @returns undefined if the text is not `grpc://HOST:PORT` with a port of at least 1 */
-export function parseGrpcListen(text: string): { readonly host: string; readonly port: number } | undefined {
-  if (!text.startsWith('grpc://')) return undefined;
-  try {
-    const address = parseListenAddress(text.slice('grpc://'.length));
-    return address.port >= 1 ? address : undefined;
-  } catch {
-    return undefined; // Not HOST:PORT. The caller says what was expected.
-  }
+export function parseGrpcListen(text: string): HostPort | undefined {
+  const parsed = parseHostPort(text.slice('grpc://'.length));
+  return text.startsWith('grpc://') && 'host' in parsed && parsed.port >= 1 ? parsed : undefined;
 }
 
 const addressText = text(nodeAddressProblem);

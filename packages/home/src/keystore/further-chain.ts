@@ -5,9 +5,9 @@
 
 import { join } from 'node:path';
 import type { Frost } from '@quorumsign/frost';
-import { base64 } from '../files/json.js';
 import { removePrivate } from '../files/private-file.js';
-import { noKeyFile } from '../files/problems.js';
+import { addressIn } from './disk-shares.js';
+import { addressOf } from './ed25519.js';
 import { chainFileName, readGroup, readShare, type ShareFileOptions, writeShare } from './share-files.js';
 
 export interface FurtherChain {
@@ -34,16 +34,10 @@ export async function writeFurtherShare(
   const share = await readShare({ ...options, chainId: keyOf, identifier, group }, frost);
   try {
     // The public part is written first. A crash may have left it alone.
-    if ((await groupKeyOf(directory, chainId)) === base64(group.groupKey))
+    if ((await addressIn(directory, chainId)) === addressOf(group.groupKey))
       await removePrivate([join(directory, `${chainFileName(chainId)}.json`)]);
     await writeShare(options, group, share);
   } finally {
     share.destroy();
   }
-}
-
-/** Public key of a chain in base64. Undefined if its public part is missing or damaged. */
-export async function groupKeyOf(directory: string, chainId: string): Promise<string | undefined> {
-  const group = await readGroup(directory, chainId).catch(noKeyFile);
-  return group && base64(group.groupKey);
 }

@@ -22,7 +22,7 @@ import { addressIn, listDiskShares } from '../keystore/disk-shares.js';
 import { isKeyRemoved } from '../keystore/key-records.js';
 import { findSealedSeed, keepSealedSeed, seedFileName } from '../keystore/seed-files.js';
 import { chainFileName, chainIdOf, listShares } from '../keystore/share-files.js';
-import { type EpochName, shareSetFolder } from '../keystore/share-sets.js';
+import { type EpochName, SHARE_FILES, shareSetFolder } from '../keystore/share-sets.js';
 import { assertFirstEpoch, firstRecords } from '../state/first-store.js';
 import { createHomeStore } from '../state/offline-store.js';
 import { hasStore } from '../store/node-store.js';
@@ -36,8 +36,6 @@ import {
 } from './files.js';
 
 const firstStart = z.object({ until: z.iso.datetime() });
-/** How the names of the files of one share end. */
-const SHARE_FILES = ['json', 'share', 'age'];
 
 /**
  * A copied share that does not open would stand in the way of the corrected one.
@@ -211,7 +209,8 @@ function isShare(file: string): boolean {
 /** @returns the files that are new in `to` */
 async function copyShare(from: MountedShares, to: string, chainId: string): Promise<string[]> {
   const added: string[] = [];
-  for (const end of SHARE_FILES) {
+  // The public part comes first, so that a crash leaves no share without it.
+  for (const end of SHARE_FILES.toReversed()) {
     const name = `${chainFileName(chainId)}.${end}`;
     const file = from.get(name);
     if (file === undefined) continue;

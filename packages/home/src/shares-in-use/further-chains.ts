@@ -9,7 +9,8 @@ import type { Epoch, RestoredStore } from '@quorumsign/core';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
-import { type FurtherChain, groupKeyOf } from '../keystore/further-chain.js';
+import { addressIn } from '../keystore/disk-shares.js';
+import type { FurtherChain } from '../keystore/further-chain.js';
 import { listShares } from '../keystore/share-files.js';
 import { assertNotLeftBehind } from './keys-aside.js';
 
@@ -75,7 +76,7 @@ export function waitingText(chainIds: readonly string[]): string {
 }
 
 async function assertSameKey(folder: string, { chainId, keyOf }: FurtherChain): Promise<void> {
-  const [own, other] = [await groupKeyOf(folder, chainId), await groupKeyOf(folder, keyOf)];
+  const [own, other] = [await addressIn(folder, chainId), await addressIn(folder, keyOf)];
   if (own === undefined || other === undefined || own === other) return;
   const problem = `chain ${chainId} has keyOf: ${keyOf}, whose key is ${other}, but its share in ${folder} is of another key (${own}); take keyOf out of quorumsign.yaml if ${chainId} has a key of its own`;
   throw new Problem('HOME', problem);

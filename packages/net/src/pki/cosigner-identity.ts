@@ -44,20 +44,13 @@ export function parseIdentityUri(uri: string): CosignerIdentity | undefined {
 /** Percent-encodes one name. The result is also the certificate's common name. */
 export function encodeName(what: string, name: string): string {
   const bytes = new TextEncoder().encode(name);
-  if (bytes.length === 0 || bytes.length > NAME_BYTES_MAX || !isWellFormed(name)) {
-    const found = isWellFormed(name) ? `${bytes.length} bytes` : 'broken Unicode';
+  // An unpaired surrogate does not survive UTF-8, so two different names could become the same one.
+  if (bytes.length === 0 || bytes.length > NAME_BYTES_MAX || !name.isWellFormed()) {
+    const found = name.isWellFormed() ? `${bytes.length} bytes` : 'broken Unicode';
     throw badArgument(what, `1 to ${NAME_BYTES_MAX} bytes of text`, found);
   }
   return Array.from(bytes, (byte) => {
     const character = String.fromCharCode(byte);
     return /[A-Za-z0-9._~-]/.test(character) ? character : `%${byte.toString(16).toUpperCase().padStart(2, '0')}`;
   }).join('');
-}
-
-/**
- * Whether text survives UTF-8. An unpaired surrogate does not, so two different names could become
- * the same one.
- */
-function isWellFormed(name: string): boolean {
-  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(new TextEncoder().encode(name)) === name;
 }
