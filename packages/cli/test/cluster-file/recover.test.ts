@@ -26,7 +26,7 @@ const ofBoth = (directory: string, start = ''): string[] =>
   ['beta', 'gamma'].flatMap((name) => day.files(directory, `${name}-${start}`));
 
 beforeAll(async () => {
-  day = await worstDay({ hasRpc: true });
+  day = await worstDay({ hasRpc: true, hasNotify: true });
   ({ lab } = day);
 });
 beforeEach(() => {

@@ -12,13 +12,17 @@ import { freePort } from '../ports.js';
 import { ALL, PATIENCE } from '../running-cluster.js';
 import { changes, Lab } from './lab.js';
 
+const { MockReceivers } = await import(new URL('../../../../test/support/mock-receivers.mjs', import.meta.url).href);
+
 const PKCS8 = Buffer.from('302e020100300506032b657004220420', 'hex');
 const BLOCK_MS = 500;
 
 export type WorstDay = Awaited<ReturnType<typeof worstDay>>;
 
-export async function worstDay({ hasRpc }: { readonly hasRpc: boolean }) {
+export async function worstDay({ hasRpc, hasNotify }: { readonly hasRpc: boolean; readonly hasNotify?: boolean }) {
   const lab = await Lab.create();
+  const receivers = hasNotify ? await new MockReceivers().start() : undefined;
+  if (receivers) lab.file.notify = { webhook: receivers.save(lab.desk).webhook };
   const { seed, keyFile } = lab.addChain('main-1');
   const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8, seed]), format: 'der', type: 'pkcs8' });
   const chain = new MockChain({ chainId: 'main-1', privateKey });
@@ -123,6 +127,7 @@ export async function worstDay({ hasRpc }: { readonly hasRpc: boolean }) {
       clearInterval(blocks);
       await lab.cluster.end();
       await endpoint.close();
+      await receivers?.stop();
     },
   };
 }

@@ -85,8 +85,11 @@ async function completeMembers(session: Session, file: string, destroyed: readon
     refused(
       `The cluster is recovered, and can sign. To finish, run quorumsign cluster apply. This is left:\n${planText(plan)}`,
     );
+  // A new home needs the secrets of `notify`. Those that a machine has are neither replaced nor deleted.
+  const isApproved = ({ kind, name }: Step): boolean =>
+    kind === 'tokens' ? Object.keys(session.seen(name)?.tokens ?? {}).length === 0 : FOR_MEMBERS.includes(kind);
   const approve = async (plan: Plan): Promise<void> => {
-    if (plan.steps.some(({ kind }) => !FOR_MEMBERS.includes(kind))) throw unfinished(plan);
+    if (!plan.steps.every(isApproved)) throw unfinished(plan);
   };
   await session.unlock();
   // The operator has approved nothing on a relay's machine.
