@@ -1,6 +1,6 @@
 /** On the operator's computer: the whole key of one chain from t backups, as the files of another signer. No home changes. */
 
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { Problem, refused } from '@quorumsign/base';
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import {
@@ -28,7 +28,6 @@ import {
   parseShare,
   renderSignerState,
   seedFileName,
-  syncFolder,
   unlockShare,
   writePrivateFile,
 } from '@quorumsign/home/keystore';
@@ -92,7 +91,6 @@ export async function prepareWholeKey(
       await writePrivateFile(join(building, EXPORTED_STATE_FILE), chain.state);
       await writeChains(building, [chain], format);
     });
-    await syncFolder(dirname(out));
     if (!(await areExported(out, [chain], format, tools)))
       throw new Problem('FILE', "the key that was read back is not the validator's key", { place: out });
     const paths = format.paths(chainId);

@@ -42,24 +42,10 @@ export async function writeFreshFolder(
   undo?: () => Promise<void>,
 ): Promise<void> {
   const out = resolve(folder);
-  await fillAndRename(out, context, fill).catch(async (error: unknown) => {
-    await undo?.();
-    throw error;
-  });
-  // A loss of power could bring back the temporary name, and the next run would delete the keys under it.
-  await syncFolder(dirname(out));
-  // No run has finished with these, so nothing uses the keys or shares in them.
-  for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true, force: true });
-}
-
-async function fillAndRename(
-  out: string,
-  context: HomeContext,
-  fill: (building: string) => Promise<void>,
-): Promise<void> {
-  await assertNothingThere(out);
-  const building = await makeBeside(out, context);
+  let building: string | undefined;
   try {
+    await assertNothingThere(out);
+    building = await makeBeside(out, context);
     // It comes first, because a killed run leaves the folder behind.
     await keepOutOfGit(building);
     await fill(building);
@@ -71,9 +57,14 @@ async function fillAndRename(
       throw isThere ? new Problem('WOULD_OVERWRITE', `${out} exists`, { cause: error }) : outError(out, error);
     });
   } catch (error) {
-    await rm(building, { recursive: true, force: true });
+    if (building !== undefined) await rm(building, { recursive: true, force: true });
+    await undo?.();
     throw error;
   }
+  // A loss of power could bring back the temporary name, and the next run would delete the keys under it.
+  await syncFolder(dirname(out));
+  // No run has finished with these, so nothing uses the keys or shares in them.
+  for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true, force: true });
 }
 
 /** Tries the first step of `writeFreshFolder`, and undoes it. @throws Problem `FILE` */

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { refused } from '@quorumsign/base';
 import { keepOutOfGit, readPemText, sealClearKey, writeFreshFolder } from '@quorumsign/home';
-import { sealOfflineKey, syncFolder, writePrivateFile } from '@quorumsign/home/keystore';
+import { sealOfflineKey, writePrivateFile } from '@quorumsign/home/keystore';
 import { type CertificateWithKey, createClusterAuthority, issueCosignerCertificate } from '@quorumsign/net/pki';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { offlineKeys } from '../file/schema.js';
@@ -36,7 +36,6 @@ export async function makeCa(session: Session): Promise<void> {
     await writePrivateFile(join(building, 'ca.pem'), certificatePem);
     await writePrivateFile(join(building, 'ca-key.pem'), await sealOfflineKey(keyPem, seal));
   });
-  await syncFolder(wanted.offline);
   const file = caKeyFile(wanted.offline);
   keyring.remember(file, keyPem);
   session.wanted = { ...wanted, caKey: { file, isSealed: true } };

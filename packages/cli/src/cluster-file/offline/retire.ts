@@ -46,7 +46,6 @@ export async function useNewKeys(context: HomeContext, fresh: Wanted, offline: s
     await writeFreshFolder(join(offline, 'ca'), context, async (building) => {
       for (const name of ['ca.pem', 'ca-key.pem']) await copy(join(fresh.offline, 'ca', name), building);
     });
-    await syncFolder(offline);
   }
   const isOld = (file: string): boolean => fresh.backupKeys.every((key) => basename(key.file) !== basename(file));
   await retire(old.backupKeys.map(({ file }) => file).filter(isOld), offline, fresh);
