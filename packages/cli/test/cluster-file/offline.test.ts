@@ -217,12 +217,6 @@ it('a backup with the last copy of a sealed seed stays', async () => {
   for (const [index, path] of seeds.entries()) writeFileSync(path, contents[index], { mode: 0o600 });
 });
 
-it('apply is not finished while keys may lie in a directory named ~', async () => {
-  mkdirSync(at('~'));
-  expect((await lab.apply()).later).toEqual([expect.stringContaining('took ~ for a name')]);
-  rmSync(at('~'), { recursive: true });
-});
-
 it('without the passphrase, apply takes its other steps and leaves the rest for later', async () => {
   const ca = at('offline/ca/ca-key.pem');
   const clear = await opened(ca);

@@ -39,8 +39,9 @@ export function downgradeProblem(wanted: Wanted, { name, entry, status, probe }:
   const version = releaseOf(wanted, entry)?.version;
   const installed = [status?.version, probe?.linked].flatMap((text) => text?.match(/\d+\.\d+\.\d+/) ?? []);
   const newer = installed.find((each) => isOlder(version ?? '', each));
-  if (newer === undefined) return undefined;
-  return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/cluster-file.md#upgrades`;
+  if (newer !== undefined)
+    return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/cluster-file.md#upgrades`;
+  return undefined;
 }
 
 export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
