@@ -78,14 +78,10 @@ export async function linesOf(segment: Segment): Promise<string[]> {
 
 /** The first lines of a file; none if it was removed meanwhile. @throws Problem `HISTORY_DAMAGED` */
 export async function headOf(segment: Segment): Promise<string[]> {
-  const file = await open(segment.path).catch(orMissing);
+  await using file = await open(segment.path).catch(orMissing);
   if (file === undefined) return completeLines((await contentOf(segment)).subarray(0, HEAD_BYTES));
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
-    return completeLines(buffer.subarray(0, bytesRead));
-  } finally {
-    await file.close();
-  }
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
+  return completeLines(buffer.subarray(0, bytesRead));
 }
 
 /** The complete lines, some hundred at a time. Votes are signed in between. */

@@ -102,16 +102,12 @@ export class HistoryTail {
 
 /** @returns the complete lines from `offset` on; none if the file is gone or damaged */
 async function readFrom(segment: Segment, offset: number): Promise<Buffer | undefined> {
-  const file = await open(segment.path).catch(orMissing);
+  await using file = await open(segment.path).catch(orMissing);
   if (file === undefined) {
     const content = await contentOf(segment).catch(orDamaged);
     return content?.subarray(offset, content.lastIndexOf('\n') + 1);
   }
-  try {
-    const { size } = await file.stat();
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.max(0, size - offset)), 0, undefined, offset);
-    return buffer.subarray(0, buffer.subarray(0, bytesRead).lastIndexOf('\n') + 1);
-  } finally {
-    await file.close();
-  }
+  const { size } = await file.stat();
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.max(0, size - offset)), 0, undefined, offset);
+  return buffer.subarray(0, buffer.subarray(0, bytesRead).lastIndexOf('\n') + 1);
 }
