@@ -251,8 +251,11 @@ export async function syncFolder(folder: string): Promise<void> {
 
 /** The same for a caller with errors of its own. @throws the error of the file system */
 export async function syncNames(folder: string): Promise<void> {
-  const handle = await open(folder, 'r');
-  await handle.sync().finally(() => handle.close());
+  await using handle = await open(folder, 'r').catch((error: unknown) => {
+    if (errnoOf(error) === 'EACCES') return undefined; // A folder that may only be written cannot be synced.
+    throw error;
+  });
+  await handle?.sync();
 }
 
 /** The only place that turns errors of the file system into ours. */

@@ -13,10 +13,11 @@ import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
 /** By inode, which stays over a rename: the size of a file, or the names in a folder. */
 const synced = vi.hoisted(() => new Map<number, number | string[]>());
 /** A sync of a folder fails once it has this name in it. */
-const failing = vi.hoisted((): { name?: string } => ({}));
+const failing = vi.hoisted((): { name?: string; unreadable?: string } => ({}));
 vi.mock('node:fs/promises', async (original) => {
   const real = await original<typeof import('node:fs/promises')>();
   const open: typeof real.open = async (path, ...rest) => {
+    if (path === failing.unreadable) throw Object.assign(new Error('EACCES'), { code: 'EACCES' });
     const handle = await real.open(path, ...rest);
     handle.sync = async () => {
       const found = await handle.stat();
@@ -103,6 +104,12 @@ it('so does the new name of a link to a backup key', async () => {
   await symlink(key, link);
   await sealClearKey(link, join(directory, 'new.key'), { passphrase: 'a long passphrase', workFactor: 4 });
   expect(await leftOf(directory)).toContain('new.key');
+});
+
+it('a folder is made also in one that may only be written', async () => {
+  failing.unreadable = directory;
+  await writeFreshFolder(join(directory, 'dropped'), homeContext(), async () => {});
+  expect(await readdir(directory)).toContain('dropped');
 });
 
 it('a folder that has its final name is not undone if that name cannot be synced', async () => {
