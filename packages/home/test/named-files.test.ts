@@ -1,6 +1,6 @@
 /** A backup has every file that a setting names. */
 
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packTar, unpackTar } from 'modern-tar';
@@ -105,6 +105,15 @@ describe('the files of notify', () => {
     await restoreBackup(join(folder, 'new'), archive);
     for (const path of ['notify/slack', 'tls/heartbeat'])
       expect(await readFile(join(folder, 'new', path), 'utf8')).toBe(URL);
+  });
+
+  it('are left out of a restore where the home has a link for them, and hold up no key share', async () => {
+    const archive = await unpackArchive('it', await packArchive(await snapshot(), home, new Date()));
+    for (const name of ['new', 'secrets']) await mkdir(join(folder, name));
+    await symlink('../secrets', join(folder, 'new/notify'));
+    expect(await restoreBackup(join(folder, 'new'), archive)).toEqual(['notify/slack']);
+    expect(await readdir(join(folder, 'secrets'))).toEqual([]);
+    expect(await readdir(join(folder, 'new'))).toContain('shares');
   });
 
   it('make the last backup outdated when they change', async () => {

@@ -13,6 +13,7 @@ import { dirname, join, resolve } from 'node:path';
 import { asUtf8, refusedUnchanged } from '@quorumsign/base';
 import { assertNotRootIn } from '../checks/permissions.js';
 import { loadUsableConfig } from '../config/load-config.js';
+import { receiverEntries } from '../config/notify-entry.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
 import { GIT_IGNORE, keepOutOfGit } from '../files/git-ignore.js';
 import { renderJson } from '../files/json.js';
@@ -30,7 +31,7 @@ import type { HomeKey } from '../keystore/home-key.js';
 import { replaceHomeKey } from '../keystore/rotate-passphrase.js';
 import { assertNotRetired } from '../retired.js';
 import type { Archive } from './archive.js';
-import { IN_HOME, isStoreName, MANIFEST_FILE, shareCopyOf } from './contents.js';
+import { IN_HOME, isStoreName, MANIFEST_FILE, pathIn, shareCopyOf } from './contents.js';
 import { manifestPart } from './known-records.js';
 
 /** A new passphrase for encrypted shares, in place of a lost one. */
@@ -59,15 +60,21 @@ export async function assertRestorable(home: string): Promise<void> {
 }
 
 /**
- * @returns the files that the home had with another content. They are kept
+ * @returns the files that the home had with another content, or as a link. They are kept
  * @throws Problem `REFUSED`, `RETIRED`, `USAGE`, `FILE`, `CONFIG`, `key`
  */
 export async function restoreBackup(home: string, backup: Archive, relock?: Relock): Promise<string[]> {
   await assertRestorable(home);
   await assertSameCosigner(home, backup);
   const others = [...backup.files].filter(([path]) => !path.startsWith(`${IN_HOME.shares}/`));
-  for (const path of [IN_HOME.shares, MANIFEST_FILE, GIT_IGNORE, ...others.map(([each]) => each)])
-    await assertNoLink(home, path);
+  const tokens = receiverEntries(backup.config.notify).map(({ file }) => pathIn(backup.home, file));
+  const kept: string[] = [];
+  for (const path of [IN_HOME.shares, MANIFEST_FILE, GIT_IGNORE]) await assertNoLink(home, path);
+  for (const [path] of others)
+    await assertNoLink(home, path).catch((error: unknown) => {
+      if (!tokens.includes(path)) throw error; // A token must not stand in the way of the key shares.
+      kept.push(path);
+    });
   await makePrivateFolder(home).catch((cause: unknown) => {
     throw badFile(home, `It cannot be made: ${fileProblem(cause)}`, cause);
   });
@@ -75,13 +82,12 @@ export async function restoreBackup(home: string, backup: Archive, relock?: Relo
   await keepOutOfGit(home, [...[...backup.files.keys()].map((path) => path.replace(/\/.*/, '')), IN_HOME.store]);
   const { shares } = homePaths(home);
   const building = `${shares}.restoring.tmp`;
-  const kept: string[] = [];
   try {
     await removePrivate([building]);
     for (const [path, content] of shareCopyOf(backup.files)) await writePrivateFile(join(building, path), content);
     if (relock !== undefined)
       await replaceHomeKey({ directory: building, backup: backup.config.keys.backup, ...relock });
-    for (const [path, content] of others) {
+    for (const [path, content] of others.filter(([each]) => !kept.includes(each))) {
       const there = await readFile(join(home, path)).catch(() => undefined);
       const restored = path === IN_HOME.config ? safeConfig(content) : content;
       if (there === undefined) await writePrivateFile(join(home, path), restored);
