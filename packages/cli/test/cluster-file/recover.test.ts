@@ -203,6 +203,7 @@ describe('recover --file', () => {
     });
     expect(day.asked).toEqual([expect.not.stringContaining('with a new certificate')]);
     expect(lab.told).toMatch(/with new key shares and their backups\nLATER: .*quorumsign cluster replace-secrets/);
+    expect(lab.told).toMatch(/LATER: .*secrets of notify.*quorumsign notify test/);
     expect(certificate()).toBe(before);
     await day.expectWhole();
     await day.expectFloor({ old: voted, next: day.chain.height + 1 });

@@ -1,6 +1,7 @@
 /** After the start: all members, new key shares, and their backups. */
 
 import { messageOf, refused, shellWord } from '@quorumsign/base';
+import { receiverEntries } from '@quorumsign/home';
 import { applyFile } from '../apply/apply.js';
 import { fetchNewBackups } from '../apply/backups.js';
 import { deleteOldBackups } from '../apply/old-backups.js';
@@ -49,6 +50,10 @@ export async function finish(session: Session, file: string, recovered: Recovere
   if (wanted.relays?.length)
     context.tell(
       `LATER: The relays still admit the homes that were kept or restored. A new home, or one from a backup that is older than a relay, gives it NO VOTES before quorumsign cluster apply -f ${shellWord(file)}`,
+    );
+  if (receiverEntries(wanted.notify).length > 0)
+    context.tell(
+      `LATER: A restored home has the secrets of notify that its backup has, which may be old or none. Run quorumsign cluster apply -f ${shellWord(file)}, and then quorumsign notify test`,
     );
   if (later.length > 0) {
     await fetchNewBackups(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
