@@ -120,7 +120,47 @@ describe('a leader that hangs', () => {
   });
 });
 
+it.each([
+  [3, 2],
+  [5, 3],
+])('a leader of %i that hears nobody hands over, although its followers hear it', async (members, threshold) => {
+  const { cluster, leader, followers, begin, signMs, newTerms } = await settled({ members, threshold });
+  // Its pauses teach the followers to wait longer than from one of its frames to the next.
+  for (const pauseMs of [60, 80, 110, 160, 250]) {
+    const wake = stop(cluster, leader);
+    const asked = begin(followers[0]);
+    cluster.run(pauseMs);
+    wake();
+    signMs(followers[0], asked);
+    cluster.run(6000);
+  }
+  expect(newTerms()).toBe(0);
+  cluster.isFull = (_, to) => to === leader;
+  cluster.begin(leader, cluster.vote({ height: 7n }), undefined, 'node');
+  expect(signMs(followers[0])).toBeLessThan(700);
+  expect(newTerms(followers)).toBe(1);
+});
+
 describe('no term is lost to', () => {
+  it('far followers whose disks all keep a vote waiting for a second', async () => {
+    const { cluster, leader, followers, signMs, newTerms } = await settled({ apartMs: 200 });
+    for (const name of followers) cluster.slowDisks.set(name, 1000);
+    expect(signMs(leader)).toBeGreaterThan(1000);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('a pause of the only follower that is left', async () => {
+    const { cluster, leader, followers, begin, signMs, newTerms } = await settled();
+    cluster.kill(followers[1]);
+    const wake = stop(cluster, followers[0]);
+    const asked = begin(leader);
+    cluster.run(900);
+    wake();
+    signMs(leader, asked);
+    cluster.run(200);
+    expect(newTerms([leader, followers[0]])).toBe(0);
+  });
+
   it('a pause of the leader for 60 ms', async () => {
     const { cluster, leader, followers, signMs, newTerms } = await settled();
     const wake = stop(cluster, leader);
