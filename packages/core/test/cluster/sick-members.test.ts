@@ -251,3 +251,20 @@ it('work excuses no slow disk', async () => {
   blocks(leader, 3);
   expect(status(leader)).toMatchObject({ role: 'follower', sick: [{ name: leader, cause: 'disk' }] });
 });
+
+it.each([
+  ['is cut off lets its node go as soon as an idle one', true],
+  ['gets pulses, but no echo in time, keeps its node', false],
+])('a busy leader that %s', async (_, isCutOff) => {
+  const { cluster, leader, blocks } = await voting();
+  for (const name of cluster.names) cluster.working.add(name);
+  blocks(leader, 2);
+  if (isCutOff) cluster.isFull = (from, to) => from === leader || to === leader;
+  cluster.tamper = (_from, _to, frame) => {
+    if (frame.pulse) frame.pulse.echoMs = undefined;
+    frame.shareReplies = [];
+  };
+  cluster.begin(leader, cluster.vote({ height: 8n }), undefined, 'node');
+  cluster.run(850);
+  expect(cluster.member(leader).passed.length > 0).toBe(isCutOff);
+});

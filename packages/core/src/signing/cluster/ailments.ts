@@ -36,6 +36,8 @@ export interface Circumstances {
   readonly slowMs: number;
   /** For how long this cosigner has waited for quick echoes of t − 1 peers. */
   readonly unheardMs?: number;
+  /** And for any pulse of theirs. */
+  readonly pulselessMs?: number;
   /** The delay that its links have shown by turns. */
   readonly scatteredMs?: number;
   /** The leader, if requests have waited too long for any signature. */
@@ -92,13 +94,13 @@ export class Ailments {
     this.#verdicts.delete(member);
   }
 
-  judge({ slowMs, silent, muteMs, unheardMs = 0, scatteredMs = 0 }: Circumstances): void {
+  judge({ slowMs, silent, muteMs, unheardMs = 0, pulselessMs = 0, scatteredMs = 0 }: Circumstances): void {
     const limitMs = OVERDUE_FACTOR * slowMs;
-    const stallMs = unheardMs >= limitMs ? limitMs : scatteredMs;
     const { members } = this.#deps.options;
-    // Work at either end holds up an echo, and the last pulses do not show that yet.
+    // Work at either end holds up an echo, and the last pulses do not show that yet. But it stops no pulses.
     const isAnyBusy = members.some(({ name }) => this.#deps.delays(name)?.isBusy);
-    this.#overdueMs = stallMs >= slowMs && !isAnyBusy ? stallMs : undefined;
+    if ((isAnyBusy ? pulselessMs : unheardMs) >= limitMs) this.#overdueMs = limitMs;
+    else this.#overdueMs = scatteredMs >= slowMs && !isAnyBusy ? scatteredMs : undefined;
     const nowMs = this.#deps.nowMs();
     for (const { name } of members) {
       const delays = this.#deps.delays(name);

@@ -68,8 +68,8 @@ export class Checkup {
     vitals.beat({ peers, withholds, slowMs, nodeWaitsMs: this.#deps.nodeWaitsMs() });
     // Members judge a racing node differently, and it must not get a more lenient leader by waiting.
     const leader = names.find((name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds);
-    const { unheardMs, scatteredMs } = vitals;
-    view.judge({ slowMs, unheardMs, scatteredMs, muteMs, silent: this.#silent(leader, slowMs) });
+    const { unheardMs, pulselessMs, scatteredMs } = vitals;
+    view.judge({ slowMs, unheardMs, pulselessMs, scatteredMs, muteMs, silent: this.#silent(leader, slowMs) });
   }
 
   #silent(leader: string | undefined, slowMs: number): Circumstances['silent'] {

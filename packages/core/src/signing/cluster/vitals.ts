@@ -46,7 +46,7 @@ export interface Beat {
 interface Link {
   readonly roundTrips: DelayMeter;
   sentMs: number;
-  heard?: { readonly pulse: Pulse; readonly atMs: number };
+  heard?: { readonly pulse: Pulse; readonly atMs: number; readonly awakeMs: number };
   /** The peer's clock less this one, by the slowest pulse that was not echoed yet. */
   offsetMs?: number | undefined;
   /** Since when worried pulses have had no quick echo, by the clock that leaves out stalls. */
@@ -127,7 +127,7 @@ export class Vitals {
   heard(peer: string, pulse: Pulse): void {
     const nowMs = this.#deps.nowMs();
     const link = this.#link(peer);
-    link.heard = { pulse, atMs: nowMs };
+    link.heard = { pulse, atMs: nowMs, awakeMs: this.awakeMs() };
     // A lost packet holds up the pulses behind it. The last of them would hide most of that delay.
     link.offsetMs = Math.min(link.offsetMs ?? Number.POSITIVE_INFINITY, pulse.sentMs - nowMs);
     if (pulse.echoMs === undefined) return;
@@ -149,6 +149,12 @@ export class Vitals {
     const awakeMs = this.awakeMs();
     const waitsMs = [...this.#links.values()].map(({ awaitedMs = awakeMs }) => awakeMs - awaitedMs);
     return this.#forThreshold(waitsMs) ?? 0;
+  }
+
+  /** The part of that in which not even their pulses have come, less what this cosigner was behind with reading. */
+  get pulselessMs(): number {
+    const agesMs = [...this.#links.values()].map(({ heard }) => (heard ? this.awakeMs() - heard.awakeMs : 0));
+    return Math.min(this.unheardMs, (this.#forThreshold(agesMs) ?? 0) - this.#own.latestMs);
   }
 
   /** Packet loss stalls one link after the other. Together they show it seconds before each one does. */
