@@ -26,7 +26,18 @@ async function settled({ apartMs = 0, prepare = () => {}, ...options } = {}) {
   const before = cluster.core(leader).status().term;
   const newTerms = (names = cluster.names) =>
     Math.max(...names.map((name) => Number(cluster.core(name).status().term - before)));
-  return { cluster, leader, followers, begin, signMs, newTerms };
+  /** A follower's vote waits during each pause. */
+  const pauseLeader = (pausesMs) => {
+    for (const pauseMs of pausesMs) {
+      const wake = stop(cluster, leader);
+      const asked = begin(followers[0]);
+      cluster.run(pauseMs);
+      wake();
+      signMs(followers[0], asked);
+      cluster.run(6000);
+    }
+  };
+  return { cluster, leader, followers, begin, signMs, newTerms, pauseLeader };
 }
 
 /** The process gets no CPU, and keeps its connections. @returns the function that wakes it */
@@ -124,16 +135,9 @@ it.each([
   [3, 2],
   [5, 3],
 ])('a leader of %i that hears nobody hands over, although its followers hear it', async (members, threshold) => {
-  const { cluster, leader, followers, begin, signMs, newTerms } = await settled({ members, threshold });
+  const { cluster, leader, followers, pauseLeader, signMs, newTerms } = await settled({ members, threshold });
   // Its pauses teach the followers to wait longer than from one of its frames to the next.
-  for (const pauseMs of [60, 80, 110, 160, 250]) {
-    const wake = stop(cluster, leader);
-    const asked = begin(followers[0]);
-    cluster.run(pauseMs);
-    wake();
-    signMs(followers[0], asked);
-    cluster.run(6000);
-  }
+  pauseLeader([60, 80, 110, 160, 250]);
   expect(newTerms()).toBe(0);
   cluster.isFull = (_, to) => to === leader;
   cluster.begin(leader, cluster.vote({ height: 7n }), undefined, 'node');
@@ -173,15 +177,8 @@ describe('no term is lost to', () => {
   });
 
   it('pauses of a busy leader that grow to 400 ms, although a hang is found as soon as ever minutes later', async () => {
-    const { cluster, leader, followers, begin, signMs, newTerms } = await settled();
-    for (const pauseMs of [60, 80, 110, 160, 250, 400]) {
-      const wake = stop(cluster, leader);
-      const asked = begin(followers[0]);
-      cluster.run(pauseMs);
-      wake();
-      signMs(followers[0], asked);
-      cluster.run(6000);
-    }
+    const { cluster, leader, followers, pauseLeader, signMs, newTerms } = await settled();
+    pauseLeader([60, 80, 110, 160, 250, 400]);
     expect(newTerms()).toBe(0);
     cluster.run(130_000);
     stop(cluster, leader);
