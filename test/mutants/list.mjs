@@ -650,7 +650,7 @@ export const MUTANTS = [
   {
     rule: 'no key is lost: the core names only keys that the change passed on',
     file: 'packages/core/src/epochs/proofs/passed-on.ts',
-    from: 'keys.has(bytesToHex(group.groupKey))',
+    from: 'keys.has(group.groupKey.toHex())',
     to: 'true',
     tests: ['packages/core/test/epochs/passed-on.test.ts'],
   },

@@ -65,7 +65,6 @@ export type {
   RecoveryDeps,
   RecoveryInput,
 } from './recovery/types.js';
-export { bytesToHex } from './signing/bytes.js';
 export { CHANGE_BYTES_MAX, KEYS_MAX } from './signing/capacity.js';
 export { HUNG_MS } from './signing/cluster/ailments.js';
 export { CosignerCore } from './signing/core.js';

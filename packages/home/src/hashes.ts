@@ -1,7 +1,7 @@
 /** The hash functions for the core. */
 
 import { createHmac, hash } from 'node:crypto';
-import { bytesToHex, type CoreDeps, storeName } from '@quorumsign/core';
+import { type CoreDeps, storeName } from '@quorumsign/core';
 
 export const hashes: Pick<CoreDeps, 'sha256' | 'hmacSha256'> = {
   sha256: (bytes) => hash('sha256', bytes, 'buffer'),
@@ -13,5 +13,5 @@ export const hashes: Pick<CoreDeps, 'sha256' | 'hmacSha256'> = {
  * knows the store id.
  */
 export function publicStoreName(storeId: string): string {
-  return bytesToHex(storeName(Buffer.from(storeId, 'hex'), hashes.hmacSha256));
+  return storeName(Buffer.from(storeId, 'hex'), hashes.hmacSha256).toHex();
 }

@@ -6,7 +6,6 @@ export const REPORTS = 'packages/core/src/signing/coordinator/mark-reports.ts';
 export const REQUESTS = 'packages/core/src/signing/requests/requests.ts';
 export const COORDINATOR = 'packages/core/src/signing/coordinator/coordinator.ts';
 export const VOTES = 'packages/core/src/signing/coordinator/vote-signing.ts';
-export const SHARE_REQUESTS = 'packages/core/src/signing/coordinator/share-requests.ts';
 export const SESSIONS = 'packages/core/src/signing/coordinator/sessions.ts';
 export const FORWARDING = 'packages/core/src/signing/requests/forwarding.ts';
 export const SHARE_ANSWERS = 'packages/core/src/signing/signer/share-answers.ts';

@@ -1,6 +1,6 @@
 // Bugs that keep the cluster from going on.
 
-import { bug, RAFT, REPLICATED_LOG, REQUESTS, SESSIONS, SHARE_REQUESTS } from './bug.mjs';
+import { bug, COORDINATOR, RAFT, REPLICATED_LOG, REQUESTS, SESSIONS } from './bug.mjs';
 
 /**
  * Members that refused are no longer asked again. Normally they are, when nobody else is left and
@@ -78,7 +78,7 @@ export const GOING_ON_BUGS = [
     'a request for a share leaves with the next tick',
     [
       {
-        file: SHARE_REQUESTS,
+        file: COORDINATOR,
         from: 'outbox.urgentFrame(name).shareRequests',
         to: 'outbox.frame(name).shareRequests',
       },

@@ -4,7 +4,6 @@
  */
 
 import type { EpochChange } from '../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../signing/bytes.js';
 import type { Epoch } from '../signing/epoch.js';
 import type { RestoredStore } from '../signing/storage/records.js';
 import type { KeyShareSet, SharedChain } from '../signing/types.js';
@@ -70,7 +69,7 @@ export function isOrphaned(
   const needed = new Set([epoch.name]);
   for (const { change } of changes) {
     if (change === undefined) continue;
-    needed.add(bytesToHex(change.from));
+    needed.add(change.from.toHex());
     needed.add(epochOf(change, nameChange(change, sha256).id).name);
   }
   return ({ number, name }) => number <= Math.max(left, epoch.number) && !(needed.has(name) && number > left);

@@ -8,7 +8,6 @@
 import { isProblem } from '@quorumsign/base';
 import { equalBytes } from '@quorumsign/sign-state';
 import { StoreClaim, type StorePosition } from '../gen/cosigner/cosigner.js';
-import { bytesToHex, hexToBytes } from '../signing/bytes.js';
 import { believedTogether } from '../signing/fence/fence-rule.js';
 import { safetyMargin } from '../signing/safety-margin.js';
 import { decodeFromPeer } from '../signing/wire/peer-decoding.js';
@@ -24,7 +23,11 @@ export type Standing = 'rightful' | 'unknown' | 'other' | 'superseded';
 type SeatStatus = Pick<EpochedStatus, 'epoch' | 'members' | 'threshold' | 'connected' | 'change' | 'isClosed'>;
 
 export function claimOf({ epoch, position }: Pick<EpochedStatus, 'epoch' | 'position'>): Uint8Array {
-  return StoreClaim.encode({ store: position.store, epoch: epoch.number, epochName: hexToBytes(epoch.name) }).finish();
+  return StoreClaim.encode({
+    store: position.store,
+    epoch: epoch.number,
+    epochName: Uint8Array.fromHex(epoch.name),
+  }).finish();
 }
 
 /** @param known - what the fence remembers of the peer's store in this epoch */
@@ -42,7 +45,7 @@ export function judgeClaim(
     return read.epoch === 0 || read.epoch === change.epoch ? 'rightful' : 'unknown';
   if (isKnown) return 'rightful';
   if (known === undefined)
-    return read.epoch === epoch.number && bytesToHex(read.epochName) === epoch.name ? 'rightful' : 'unknown';
+    return read.epoch === epoch.number && read.epochName.toHex() === epoch.name ? 'rightful' : 'unknown';
   // This cosigner may be the one that was left behind. It is not while its epoch can sign.
   const signs = !isClosed && connected.length + 1 >= threshold;
   // During its change, the old store learns the end of it, and destroys its shares.

@@ -1,7 +1,7 @@
 /** Which shares the homes have in common, and which of them a recovery can use. */
 
 import { isNextKeyId, nextKeyId } from '@quorumsign/sign-state';
-import { bytesToHex, NOTHING } from '../signing/bytes.js';
+import { NOTHING } from '../signing/bytes.js';
 import type { Epoch } from '../signing/epoch.js';
 import { distinct } from './lists.js';
 import type { HeldEpoch, PlannedShares, RecoveryDraft } from './outcome.js';
@@ -117,7 +117,7 @@ export function usableShares({ holders, ...described }: HeldShares): UsableShare
     return [...keys.values()].map((each) => ({ ...each, cosigner: home.cosigner }));
   });
   const found = [...Map.groupBy(held, ({ chainId }) => chainId).values()].flatMap((ofChain) => {
-    const fitting = Map.groupBy(ofChain, ({ key, sharing }) => `${bytesToHex(key)} ${bytesToHex(sharing ?? NOTHING)}`);
+    const fitting = Map.groupBy(ofChain, ({ key, sharing }) => `${key.toHex()} ${(sharing ?? NOTHING).toHex()}`);
     const [most = []] = [...fitting.values()].sort((a, b) => b.length - a.length);
     return most[0] === undefined ? [] : { ...most[0], holders: most.map(({ cosigner }) => cosigner) };
   });

@@ -2,7 +2,6 @@
 
 import { epochOf, nameChange } from '../epochs/planning/epoch-change.js';
 import { Admission, type EpochChange } from '../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../signing/bytes.js';
 import { resetBatches } from '../signing/resets/chain-resets.js';
 import { knownChains } from './known-chains.js';
 import { knownRecordsOf } from './known-records.js';
@@ -67,22 +66,22 @@ function knownStore({ place, isCurrent, stand, state }: ReadStore, deps: Knowled
     epoch,
     admission: ADMISSIONS.get(admission) ?? 'refused',
     begun: begun && epochsOf(begun, deps).to,
-    ended: [start, ...past].flatMap((each) => each?.end?.change ?? []).map(({ from }) => bytesToHex(from)),
+    ended: [start, ...past].flatMap((each) => each?.end?.change ?? []).map(({ from }) => from.toHex()),
     changes: changes.flatMap(({ change, authorised, holds, agreements }) => {
       if (change === undefined) return [];
-      const goesOn = authorised || agreements.length > 0 || bytesToHex(agreed) === nameChange(change, deps.sha256).id;
+      const goesOn = authorised || agreements.length > 0 || agreed.toHex() === nameChange(change, deps.sha256).id;
       return { ...epochsOf(change, deps), holds, isWithdrawn: !goesOn };
     }),
     remembered: sortedBy([...peerStores], ([cosigner]) => cosigner).map(([cosigner, { store, batches }]) => ({
       cosigner,
-      stand: { name: bytesToHex(store), batches },
+      stand: { name: store.toHex(), batches },
     })),
   };
 }
 
 function epochsOf(change: EpochChange, { sha256 }: KnowledgeDeps): Pick<ChangeUnderWay, 'from' | 'to'> {
   const from: KnownEpoch = {
-    epoch: { number: change.epoch - 1, name: bytesToHex(change.from) },
+    epoch: { number: change.epoch - 1, name: change.from.toHex() },
     threshold: change.fromThreshold,
     members: change.fromMembers.map(memberOf),
   };

@@ -11,7 +11,6 @@ import {
   type ParsedSignBytes,
   tryParseSignBytes,
 } from '@quorumsign/sign-state';
-import { bytesToHex } from '../signing/bytes.js';
 import { loggedIn } from '../signing/replication/entry-data.js';
 import {
   marksByResetNumber,
@@ -147,7 +146,7 @@ function underCurrentResets(contents: HomeContents, deps: KnowledgeDeps): KnownC
 }
 
 export function digestOf({ bytes }: ParsedSignBytes, { sha256 }: KnowledgeDeps): string {
-  return bytesToHex(sha256(bytes)).slice(0, DIGEST_DIGITS);
+  return sha256(bytes).toHex().slice(0, DIGEST_DIGITS);
 }
 
 /** The valid signatures of each chain's highest height. Others can write where these come from. */
@@ -178,7 +177,7 @@ function keysOf(chainId: string, { shareSets, furtherChains }: HomeContents): Ui
   );
   return distinct(
     keys.map(({ key }) => key),
-    bytesToHex,
+    (bytes) => bytes.toHex(),
   );
 }
 
@@ -190,7 +189,7 @@ function lastSigned(chainId: string, sources: readonly Source[]): KnownSigned[] 
     .flatMap(({ place, signed }) => (signed.get(chainId) ?? []).map((each) => ({ ...each, place })));
   const messages = Map.groupBy(
     all,
-    ({ mark }) => `${hrsKey(mark)} ${bytesToHex(mark.signBytes?.bytes ?? Uint8Array.of())}`,
+    ({ mark }) => `${hrsKey(mark)} ${(mark.signBytes?.bytes ?? Uint8Array.of()).toHex()}`,
   );
   const falling = [...messages.values()]
     .flatMap((same) => {

@@ -4,7 +4,6 @@
  */
 
 import { equalBytes } from '@quorumsign/sign-state';
-import { bytesToHex } from '../signing/bytes.js';
 import { type Epoch, recoveredEpoch } from '../signing/epoch.js';
 import { problemOfAnswers } from './attendance.js';
 import { type Choice, chooseShares, draftOf } from './draft.js';
@@ -169,7 +168,7 @@ function epochAfter(
   counted: readonly KnownEpoch[],
   { sha256 }: KnowledgeDeps,
 ): Epoch {
-  const said = homes.map((home) => bytesToHex(sha256(encodeKnowledge(home))));
+  const said = homes.map((home) => sha256(encodeKnowledge(home)).toHex());
   said.push(...[...(answers.resetNumbers ?? [])].map(([chainId, resetNumber]) => `${chainId}=${resetNumber}`).sort());
   said.push(...(answers.held ?? []).map((chainId) => `${chainId} is held`).sort());
   const { name } = recoveredEpoch(terms.from, JSON.stringify(['pooled', textOf(terms), said, nonce]), sha256);

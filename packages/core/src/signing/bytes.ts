@@ -14,23 +14,6 @@ export function concat(...parts: readonly Uint8Array[]): Uint8Array {
   return whole;
 }
 
-const DIGITS = '0123456789abcdef';
-
-export function bytesToHex(bytes: Uint8Array): string {
-  let hex = '';
-  for (let at = 0; at < bytes.length; at++) {
-    const byte = bytes[at] ?? 0;
-    hex += `${DIGITS.charAt(byte >> 4)}${DIGITS.charAt(byte & 15)}`;
-  }
-  return hex;
-}
-
-export function hexToBytes(hex: string): Uint8Array {
-  const bytes = new Uint8Array(hex.length >> 1);
-  for (let at = 0; at < bytes.length; at++) bytes[at] = Number.parseInt(hex.slice(2 * at, 2 * at + 2), 16);
-  return bytes;
-}
-
 /**
  * Makes a string key. Different bytes give different keys. Use it for some hundred bytes at most.
  */

@@ -6,7 +6,6 @@
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import type { Message } from 'raft-ts';
 import { Admission } from '../gen/cosigner/cosigner.js';
-import { hexToBytes } from './bytes.js';
 import { Announcements } from './cluster/announcements.js';
 import { Checkup } from './cluster/checkup.js';
 import { ClusterView } from './cluster/cluster-view.js';
@@ -21,7 +20,6 @@ import { ParsedMessages } from './parsed-messages.js';
 import { Doubt } from './replication/doubt.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 import { ReplicatedState } from './replication/replicated-state.js';
-import type { SignStateReplicator } from './replication/sign-state-replicator.js';
 import { createRequests, type RequestComponents } from './requests/create-requests.js';
 import { type OwnResets, ownResets } from './resets/chain-resets.js';
 import { Signer } from './signer/signer.js';
@@ -60,7 +58,7 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly signer: Signer;
   readonly holds: Holds;
   readonly state: ReplicatedState;
-  readonly log: SignStateReplicator;
+  readonly log: ReplicatedLog;
   readonly doubt: Doubt;
   readonly coordinator: Coordinator;
 }
@@ -95,7 +93,7 @@ export function createComponents(
       name === self.name ? !ownStore.isJoining : fence.stores().get(name)?.admission === Admission.ADMITTED,
     delays: (member) => vitals.of(member),
   });
-  const outbox = new Outbox(hexToBytes(options.epoch.name));
+  const outbox = new Outbox(Uint8Array.fromHex(options.epoch.name));
   const vitals: Vitals = new Vitals({ options, outbox, nowMs, workedMs: deps.workedMs });
   const common = { options, deps, self, own, outbox, resets, view, chains, chain, isConnection };
 

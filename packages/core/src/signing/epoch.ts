@@ -1,7 +1,5 @@
 /** The epoch whose key shares a cosigner signs with. */
 
-import { bytesToHex } from './bytes.js';
-
 export interface Epoch {
   readonly number: number;
   /** 16 hexadecimal digits; empty: the first. */
@@ -21,7 +19,7 @@ export const NO_EPOCH: Epoch = { number: 0, name: '' };
  */
 export function recoveredEpoch(from: Epoch, terms: string, sha256: (bytes: Uint8Array) => Uint8Array): Epoch {
   const text = `quorumsign recovered epoch\n${from.number}\n${from.name}\n${terms}`;
-  return { number: from.number + 1, name: bytesToHex(sha256(new TextEncoder().encode(text))).slice(0, 16) };
+  return { number: from.number + 1, name: sha256(new TextEncoder().encode(text)).toHex().slice(0, 16) };
 }
 
 export function isSameEpoch(a: Epoch, b: Epoch): boolean {

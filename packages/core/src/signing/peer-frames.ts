@@ -11,7 +11,6 @@ import { isProblem, Problem } from '@quorumsign/base';
 import { equalBytes } from '@quorumsign/sign-state';
 import type { Message } from 'raft-ts';
 import type { Frame } from '../gen/cosigner/cosigner.js';
-import { bytesToHex, hexToBytes } from './bytes.js';
 import type { Components } from './components.js';
 import { badInput, droppedFor } from './errors.js';
 import type { Connection, CoreDeps, CoreMember, CoreOptions } from './types.js';
@@ -64,7 +63,7 @@ export class PeerFrames {
 
   constructor(deps: PeerFramesDeps) {
     this.#deps = deps;
-    this.#epoch = hexToBytes(deps.options.epoch.name);
+    this.#epoch = Uint8Array.fromHex(deps.options.epoch.name);
   }
 
   /**
@@ -83,7 +82,7 @@ export class PeerFrames {
         this.#deps.isElsewhere(connection);
         this.#deps.emit({
           kind: 'event',
-          event: { kind: 'elsewhere', peer: connection.peer, epoch: bytesToHex(frame.epoch) },
+          event: { kind: 'elsewhere', peer: connection.peer, epoch: frame.epoch.toHex() },
         });
         return;
       }

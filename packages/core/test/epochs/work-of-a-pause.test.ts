@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { decodeCeremony, isCeremony } from '../../src/epochs/ceremony/ceremony-frames.js';
 import { distinctResults } from '../../src/epochs/proofs/carried-results.js';
-import { bytesToHex } from '../../src/signing/bytes.js';
 import { EpochCluster } from './epoch-cluster.js';
 
 it('no member sends a closing twice to a peer while it passes them on', () => {
@@ -13,7 +12,7 @@ it('no member sends a closing twice to a peer while it passes them on', () => {
   const heard = [];
   core.frameReceived = (connection, bytes) => {
     for (const { attestation } of isCeremony(bytes) ? decodeCeremony(bytes).closings : [])
-      heard.push(`${connection.peer} ${bytesToHex(attestation).slice(0, 8)}`);
+      heard.push(`${connection.peer} ${attestation.toHex().slice(0, 8)}`);
     take(connection, bytes);
   };
   cluster.authorise(cluster.change(names, 3, ['a', 'b', 'c']), names);

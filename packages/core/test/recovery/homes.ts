@@ -18,7 +18,6 @@ import type {
   RecoveryAnswers,
   RecoveryInput,
 } from '../../src/recovery/types.js';
-import { bytesToHex, hexToBytes } from '../../src/signing/bytes.js';
 import { FIRST_EPOCH, NO_EPOCH } from '../../src/signing/epoch.js';
 import { encodeIntent, encodeResult } from '../../src/signing/replication/entry-data.js';
 import { NO_CHANGES, type RestoredStore } from '../../src/signing/storage/records.js';
@@ -53,7 +52,7 @@ export function changeOf(from: KnownEpoch, members: string, threshold: number): 
   const change: EpochChange = {
     cluster: 'test',
     epoch: from.epoch.number + 1,
-    from: hexToBytes(from.epoch.name),
+    from: Uint8Array.fromHex(from.epoch.name),
     fromThreshold: from.threshold,
     fromMembers: listed(from),
     dealers: [],
@@ -80,12 +79,12 @@ export function begunBy({ change, to }: Change): Partial<RestoredStore> {
 export const NEWCOMER: Partial<RestoredStore> = { epoch: NO_EPOCH, admission: Admission.FIRST };
 
 export function storeNameOf(place: string): string {
-  return bytesToHex(hashes.sha256(new TextEncoder().encode(place))).slice(0, 32);
+  return hashes.sha256(new TextEncoder().encode(place)).toHex().slice(0, 32);
 }
 
 export function remembers(cosigner: string, batches: bigint, store = cosigner): Partial<RestoredStore> {
   const rest = { boot: NOTHING, recovered: 0n, proof: NOTHING, admission: Admission.ADMITTED };
-  return { peerStores: new Map([[cosigner, { store: hexToBytes(storeNameOf(store)), batches, ...rest }]]) };
+  return { peerStores: new Map([[cosigner, { store: Uint8Array.fromHex(storeNameOf(store)), batches, ...rest }]]) };
 }
 
 /** A home with its store, which has 10 batches. */

@@ -2,7 +2,6 @@
 
 import { FORMATS, isProblem } from '@quorumsign/base';
 import { type Ceremony, Frame } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../../signing/bytes.js';
 import { decodeFrame } from '../../signing/wire/peer-decoding.js';
 import { emptyFrame } from '../../signing/wire/split-frame.js';
 
@@ -37,7 +36,7 @@ export function decodeCeremony(frame: Uint8Array): Ceremony | undefined {
  */
 export function epochOfFrame(frame: Uint8Array): string {
   try {
-    return bytesToHex(decodeFrame(frame).epoch);
+    return decodeFrame(frame).epoch.toHex();
   } catch (error) {
     if (isProblem(error, 'peer-input')) return '00';
     throw error;

@@ -16,7 +16,7 @@ import type {
   EpochChange,
   KnownChange,
 } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex, NOTHING } from '../../signing/bytes.js';
+import { NOTHING } from '../../signing/bytes.js';
 import { badInput, droppedFor } from '../../signing/errors.js';
 import { believedTogether } from '../../signing/fence/fence-rule.js';
 import { Periodic } from '../../signing/periodic.js';
@@ -135,7 +135,7 @@ export class Ceremony {
         cluster: this.#deps.cluster,
         frost: this.#deps.frost,
         shareSet: this.#deps.shareSet(),
-        endsWith: bytesToHex(this.#record.agreed) || this.#deps.closedFor(),
+        endsWith: this.#record.agreed.toHex() || this.#deps.closedFor(),
         left: this.#record.left,
         isGivenUp: isGivenUp(this.#record, named),
         underWay: this.isSettled || isCurrent ? undefined : this.named,
@@ -180,7 +180,7 @@ export class Ceremony {
   take(peer: string, message: CeremonyMessage): void {
     const nowMs = this.#deps.monotonicMs();
     if (nowMs - (this.#refusedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < REFUSED_MS) return;
-    if (message.recovered !== undefined) this.#hearRecovered(peer, bytesToHex(message.recovered.name));
+    if (message.recovered !== undefined) this.#hearRecovered(peer, message.recovered.name.toHex());
     try {
       if (message.end !== undefined) this.#follower.learnEnd(message.end, message);
       const underWay = this.#underWay;

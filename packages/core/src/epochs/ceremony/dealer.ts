@@ -9,7 +9,7 @@
 
 import { equalBytes } from '@quorumsign/sign-state';
 import type { CeremonyState, Deal, EpochMember } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex, NOTHING } from '../../signing/bytes.js';
+import { NOTHING } from '../../signing/bytes.js';
 import { byChainId } from '../planning/epoch-change.js';
 import type { CeremonyDeps } from './ceremony-deps.js';
 import { aboutChange } from './ceremony-frames.js';
@@ -61,7 +61,7 @@ export class Dealer {
    */
   dealFor(identifier: number): Deal | undefined {
     const { named } = this.#context;
-    const old = this.#deps.shareSetNamed(bytesToHex(named.change.from));
+    const old = this.#deps.shareSetNamed(named.change.from.toHex());
     if (!this.#hasBegun || old === undefined) return undefined;
     if (this.#deals === undefined && this.#making === undefined) {
       const chains = byChainId(old.chains);

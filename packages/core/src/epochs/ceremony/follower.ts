@@ -11,7 +11,6 @@ import type {
   EpochEnd,
   Holders,
 } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../../signing/bytes.js';
 import type { KeyShareSet } from '../../signing/types.js';
 import { findChange, isGivenUp } from '../planning/change-record.js';
 import { type NamedChange, nameChange, problemOfChains } from '../planning/epoch-change.js';
@@ -66,7 +65,7 @@ export class Follower {
   learnEnd(end: EpochEnd, { change: id, agreements, closings }: CeremonyMessage): void {
     const { change, holders } = end;
     const underWay = this.#followed.underWay();
-    if (underWay?.named.id === bytesToHex(id)) {
+    if (underWay?.named.id === id.toHex()) {
       if (holders !== undefined) underWay.holders.learn(holders);
       if (!underWay.isBegun()) this.#deps.proposeEnd(end);
       return;
@@ -74,7 +73,7 @@ export class Follower {
     if (change === undefined || holders === undefined || this.#deps.closedFor() !== '') return;
     const named = nameChange(change, this.#deps.sha256);
     // The end of an epoch that this cosigner has already left is no news.
-    if (named.id !== bytesToHex(id) || change.epoch <= this.#followed.record().left + 1) return;
+    if (named.id !== id.toHex() || change.epoch <= this.#followed.record().left + 1) return;
     const shareSet = this.#deps.shareSet();
     const record = this.#followed.record();
     const isKnown = findChange(record, named, this.#deps.sha256) !== undefined || isGivenUp(record, named);
@@ -92,7 +91,7 @@ export class Follower {
   /** Only the leader can end the epoch, and it does not if it has other keys than the change. */
   #tellOtherKeys(shareSet: KeyShareSet | undefined, { change, id }: NamedChange): void {
     const { name } = this.#deps;
-    if (shareSet?.epoch.name !== bytesToHex(change.from) || this.#deps.leader() !== name || this.#toldOf === id) return;
+    if (shareSet?.epoch.name !== change.from.toHex() || this.#deps.leader() !== name || this.#toldOf === id) return;
     const idsOf = ({ chains }: KeyShareSet | EpochChange) => chains.map(({ chainId }) => chainId);
     const problem = problemOfChains(idsOf(shareSet), idsOf(change));
     if (problem === undefined) return;

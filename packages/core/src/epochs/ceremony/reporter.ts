@@ -4,7 +4,6 @@
  */
 
 import type { Ceremony, Closing, EpochEnd } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../../signing/bytes.js';
 import { partiesOf } from '../planning/epoch-change.js';
 import { isParty } from './authorisation.js';
 import type { CeremonyDeps } from './ceremony-deps.js';
@@ -74,7 +73,7 @@ export class Reporter {
   /** Whether a peer that takes part has been sent all that it needs to leave this epoch, a moment ago. */
   hasJustTold(peer: string, epochName: string): boolean {
     const { named, closings, peers } = this.#context;
-    if (peers.of(peer)?.takesPart !== true || epochName !== bytesToHex(named.change.from)) return false;
+    if (peers.of(peer)?.takesPart !== true || epochName !== named.change.from.toHex()) return false;
     return closings.size >= named.change.fromThreshold && this.#justSent(peer)?.closings === closings.size;
   }
 

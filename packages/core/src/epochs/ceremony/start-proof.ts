@@ -5,7 +5,6 @@
  */
 
 import type { ChangeRecord } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex, hexToBytes } from '../../signing/bytes.js';
 import { findChange } from '../planning/change-record.js';
 import { nameChange } from '../planning/epoch-change.js';
 import { isParty } from './authorisation.js';
@@ -33,13 +32,13 @@ export class StartProof {
 
   /** A peer takes part in a change that is over here. If it has begun that epoch, it needs no proof. */
   askedFor(peer: string, change: Uint8Array, hasBegun: boolean): void {
-    this.#show(peer, ({ id }) => id === bytesToHex(change), hasBegun);
+    this.#show(peer, ({ id }) => id === change.toHex(), hasBegun);
   }
 
   /** A peer is still in another epoch. */
   heardFrom(peer: string, epochName: string): void {
     if (this.#deps.shareSet()?.recoveredFrom?.some(({ name }) => name === epochName) === true && this.#isDue(peer))
-      this.#deps.send(peer, aboutChange(new Uint8Array(), { recovered: { name: hexToBytes(epochName) } }));
+      this.#deps.send(peer, aboutChange(new Uint8Array(), { recovered: { name: Uint8Array.fromHex(epochName) } }));
     this.#show(peer, ({ from }) => from === epochName);
   }
 
@@ -64,7 +63,7 @@ export class StartProof {
     for (const { end, closings, agreements } of start === undefined ? past : [start, ...past]) {
       if (end?.change === undefined || end.holders === undefined) continue;
       const named = nameChange(end.change, this.#deps.sha256);
-      if (!isMeant({ id: named.id, from: bytesToHex(end.change.from) }) || !isParty(named, peer)) continue;
+      if (!isMeant({ id: named.id, from: end.change.from.toHex() }) || !isParty(named, peer)) continue;
       this.#shownMs.set(peer, nowMs);
       const known = { agreements: agreements.length, closings: closings.length };
       const complete = findChange({ changes }, named, this.#deps.sha256) === undefined;

@@ -12,7 +12,6 @@ import type { GroupPublic, ResharingPlan } from '@quorumsign/frost';
 import { equalBytes } from '@quorumsign/sign-state';
 import { MEMBERS_MAX } from 'raft-ts';
 import { EpochChange, type EpochMember, type ResharedChain } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../../signing/bytes.js';
 import { CHAIN_RECORDS_MAX, CHANGE_BYTES_MAX, KEYS_MAX } from '../../signing/capacity.js';
 import type { Epoch } from '../../signing/epoch.js';
 import type { CoreMember, KeyShareSet } from '../../signing/types.js';
@@ -53,7 +52,7 @@ export function nameChange(change: EpochChange, sha256: (bytes: Uint8Array) => U
   const known = NAMED.get(change);
   if (known !== undefined) return known;
   const idBytes = new Uint8Array(sha256(EpochChange.encode(change).finish()));
-  const named = { change, id: bytesToHex(idBytes), idBytes };
+  const named = { change, id: idBytes.toHex(), idBytes };
   NAMED.set(change, named);
   return named;
 }
@@ -167,8 +166,8 @@ export function problemAfter(change: EpochChange, shareSet: KeyShareSet): string
   const next = epoch.number + 1;
   if (change.epoch > next)
     return `this cosigner is still in epoch ${epoch.number}, and the change begins epoch ${change.epoch}: it was out of the change to epoch ${next}, and needs a new store`;
-  if (change.from.length !== (epoch.name === '' ? 0 : EPOCH_NAME_BYTES) || bytesToHex(change.from) !== epoch.name)
-    return `this cosigner is in epoch ${epoch.number} (${epoch.name || 'the first'}), but the change starts from ${bytesToHex(change.from) || 'the first'}`;
+  if (change.from.length !== (epoch.name === '' ? 0 : EPOCH_NAME_BYTES) || change.from.toHex() !== epoch.name)
+    return `this cosigner is in epoch ${epoch.number} (${epoch.name || 'the first'}), but the change starts from ${change.from.toHex() || 'the first'}`;
   if (change.epoch !== next) return `the next epoch is ${next}, but the change leads to epoch ${change.epoch}`;
   if (change.fromThreshold !== threshold)
     return `the threshold is ${threshold}, but the change starts from threshold ${change.fromThreshold}`;

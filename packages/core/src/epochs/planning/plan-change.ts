@@ -1,7 +1,6 @@
 /** Makes the change of epoch that an operator wants, from what the current epoch is. */
 
 import type { EpochChange } from '../../gen/cosigner/cosigner.js';
-import { hexToBytes } from '../../signing/bytes.js';
 import type { KeyShareSet } from '../../signing/types.js';
 import { problemOfSize } from './epoch-change.js';
 
@@ -109,7 +108,7 @@ export function changeFrom(
   return {
     cluster,
     epoch: epoch.number + 1,
-    from: hexToBytes(epoch.name),
+    from: Uint8Array.fromHex(epoch.name),
     fromThreshold: threshold,
     fromMembers: shareSet.members.map(withAddress),
     dealers: [...next.dealers],

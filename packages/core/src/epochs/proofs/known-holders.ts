@@ -13,7 +13,7 @@ import { isProblem } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
 import { equalBytes } from '@quorumsign/sign-state';
 import type { EpochEnd, Holders } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex, concat, NOTHING } from '../../signing/bytes.js';
+import { concat, NOTHING } from '../../signing/bytes.js';
 import { badInput, isFrostErrorByPeer, readFromPeer } from '../../signing/errors.js';
 import type { KeyShareSet } from '../../signing/types.js';
 import { holdersNeeded } from '../ceremony/ceremony-rules.js';
@@ -130,7 +130,7 @@ export function digestOf({ epoch, chains }: KeyShareSet, sha256: HolderDeps['sha
 
 /** Two members hold the same shares only if they state the same commitments, too. */
 function nameOf({ digest, commitments }: Holders): string {
-  return [digest, ...commitments].map(bytesToHex).join(' ');
+  return [digest, ...commitments].map((bytes) => bytes.toHex()).join(' ');
 }
 
 function refused(problem: string): Problem {

@@ -4,7 +4,6 @@
  */
 
 import type { EpochChange } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../../signing/bytes.js';
 import { RECORD_CHANGE } from '../../signing/storage/records.js';
 import { decodeChangeRecord } from '../../signing/storage/replay.js';
 import type { CoreRecord, KeyShareSet } from '../../signing/types.js';
@@ -16,8 +15,8 @@ export function keysPassedOn(change: EpochChange | undefined): Uint8Array[] {
 
 /** The chains of a key share set whose keys a change passes on, under whichever id. */
 export function chainsPassedOn({ chains }: KeyShareSet, change: EpochChange | undefined): string[] {
-  const keys = new Set(keysPassedOn(change).map(bytesToHex));
-  return chains.filter(({ group }) => keys.has(bytesToHex(group.groupKey))).map(({ chainId }) => chainId);
+  const keys = new Set(keysPassedOn(change).map((bytes) => bytes.toHex()));
+  return chains.filter(({ group }) => keys.has(group.groupKey.toHex())).map(({ chainId }) => chainId);
 }
 
 /**

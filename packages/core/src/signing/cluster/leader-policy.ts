@@ -45,7 +45,7 @@ export function rank(view: Pick<ClusterView, 'candidates'>, leader?: string): Me
     );
 }
 
-/** The part of `SignStateReplicator` that concerns the leader. */
+/** The part of `ReplicatedLog` that concerns the leader. */
 export interface Leadership {
   readonly leader: string | undefined;
   readonly hasLeader: boolean;

@@ -9,7 +9,7 @@
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import type { IdleWork } from '../idle-work.js';
-import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
+import type { ReplicatedLog } from '../replication/replicated-log.js';
 import type { Signer } from '../signer/signer.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
@@ -18,7 +18,6 @@ import { CommitmentRefill } from './commitment-refill.js';
 import { MarkReports } from './mark-reports.js';
 import { RawSigning } from './raw-signing.js';
 import { Sessions } from './sessions.js';
-import { ShareRequests } from './share-requests.js';
 import { type SignedVote, VoteSigning } from './vote-signing.js';
 
 export interface CoordinatorDeps {
@@ -28,7 +27,7 @@ export interface CoordinatorDeps {
   /** The connection that this cosigner uses to ask itself. */
   readonly own: Connection;
   readonly signer: Pick<Signer, 'marks' | 'nonces' | 'answers'>;
-  readonly log: SignStateReplicator;
+  readonly log: ReplicatedLog;
   readonly outbox: Outbox;
   readonly idle: IdleWork;
   readonly view: ClusterView;
@@ -87,7 +86,6 @@ export class Coordinator {
       preferred: (names) => this.sessions.preferred(names),
       added: () => this.sessions.nonces(),
     });
-    const shares = new ShareRequests({ own, answers: signer.answers, outbox, isConnected });
     this.votes = new VoteSigning({
       options,
       deps,
@@ -101,7 +99,11 @@ export class Coordinator {
         return log.ensureIntent(message);
       },
       isDurable: (index) => log.current.durableIndex >= index,
-      requestShare: (member, request, session) => shares.ask(member, request, session),
+      requestShare: ({ name }, request, { messages }) => {
+        const bound = messages.map((each) => each.bound);
+        if (name === own.peer) signer.answers.asked(own, request, bound);
+        else if (isConnected(name)) outbox.urgentFrame(name).shareRequests.push(request);
+      },
       finished: (signed) => coordinator.finished(signed),
     });
     this.raw = new RawSigning({
@@ -111,7 +113,10 @@ export class Coordinator {
       view,
       chain: (chainId) => coordinator.chain(chainId),
       connected: () => [...coordinator.connected()],
-      requestShare: (member, request, session) => shares.askRaw(member, request, session),
+      requestShare: ({ name }, request, { messages }) => {
+        if (name === own.peer) signer.answers.askedRaw(own, request, messages[0]?.bound);
+        else if (isConnected(name)) outbox.urgentFrame(name).rawShareRequests.push(request);
+      },
     });
   }
 }

@@ -10,7 +10,6 @@
 
 import { checkRawBytes, type RawBytesKind } from '@quorumsign/sign-state';
 import type { RawShareRequest } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../bytes.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { impossible } from '../errors.js';
 import { noSuchKey, sentKey, withKey } from '../keys/chain-keys.js';
@@ -64,7 +63,7 @@ export class RawSigning {
     }
     // A copy: the caller may use its buffer again.
     const bytes = request.bytes.slice();
-    const key = `raw|${chainId}|${bytesToHex(chain.group.groupKey)}|${kind}|${bytesToHex(deps.sha256(bytes))}`;
+    const key = `raw|${chainId}|${chain.group.groupKey.toHex()}|${kind}|${deps.sha256(bytes).toHex()}`;
     const signed = this.#signed.get(key);
     if (signed !== undefined) {
       answer({ kind: 'signed', signature: signed });

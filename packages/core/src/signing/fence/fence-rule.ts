@@ -9,7 +9,6 @@
 
 import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { Admission, type StorePosition } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../bytes.js';
 import { safetyMargin } from '../safety-margin.js';
 
 /**
@@ -167,5 +166,5 @@ export function isWellFormedPosition({ store, boot, proof, recovered, batches }:
 }
 
 function nameOf({ store }: StorePosition): string {
-  return bytesToHex(store).slice(0, 8);
+  return store.toHex().slice(0, 8);
 }

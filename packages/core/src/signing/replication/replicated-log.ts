@@ -2,6 +2,9 @@
  * Drives Raft for this cosigner. It splits each Ready into records for the batch, messages for the
  * peers, and entries for the replicated state. It reports who leads. When the leader is gone, it
  * starts an election.
+ *
+ * Safety hardly depends on the log. A share leaves only for an entry of the current term, and only
+ * when this cosigner's own mark is on disk. With two leaders or lost entries, requests wait, but nothing is signed twice.
  */
 
 import { equalBytes, type ParsedSignBytes } from '@quorumsign/sign-state';
@@ -23,7 +26,6 @@ import { QUIET_MS_MAX } from '../ticker.js';
 import type { CoreDeps, CoreOptions } from '../types.js';
 import { decodeSnapshotData, encodeIntent } from './entry-data.js';
 import type { ReplicatedState } from './replicated-state.js';
-import type { LogView, SignStateReplicator } from './sign-state-replicator.js';
 
 /**
  * The log is compacted after this many committed entries. An eighth of them is kept for followers
@@ -75,7 +77,7 @@ export interface ReplicatedLogDeps {
   changed(newTerm: boolean): void;
 }
 
-export class ReplicatedLog implements SignStateReplicator {
+export class ReplicatedLog {
   readonly #raft: Raft;
   readonly #deps: ReplicatedLogDeps;
   readonly #beat: Periodic;
@@ -117,7 +119,8 @@ export class ReplicatedLog implements SignStateReplicator {
     this.#countedMs = deps.monotonicMs();
   }
 
-  get current(): LogView {
+  /** The state at this moment, which the release of a share checks. The other getters give what was last reported. */
+  get current(): Pick<Raft, 'term' | 'leader' | 'durableTerm' | 'lastIndex' | 'durableIndex' | 'termAt'> {
     return this.#raft;
   }
 
@@ -141,6 +144,7 @@ export class ReplicatedLog implements SignStateReplicator {
     return this.#raft.commitIndex;
   }
 
+  /** This cosigner leads a majority that is connected, or is connected to the leader. */
   get hasLeader(): boolean {
     const { leader } = this.#soft;
     return this.isLeader ? this.#reachesMajority : leader !== undefined && this.#deps.isConnected(leader);
@@ -151,6 +155,7 @@ export class ReplicatedLog implements SignStateReplicator {
     return members.filter(({ name }) => this.#deps.isConnected(name)).length >= Math.floor(members.length / 2);
   }
 
+  /** Time has passed. Call it when {@link quietMs} is over. */
   tick(now: number): void {
     const mayVote = this.#deps.mayVote();
     // If slow members are needed, the usual timeout would end each election before its votes arrive.
@@ -182,6 +187,7 @@ export class ReplicatedLog implements SignStateReplicator {
     return this.#deps.writingMs() >= STUCK_MS;
   }
 
+  /** Time has passed, and a peer's frame has come. So nothing begins here for lack of frames. */
   pass(now: number): void {
     this.#count(now, this.#raft.quietTicks - 1, false);
   }
@@ -220,10 +226,12 @@ export class ReplicatedLog implements SignStateReplicator {
     this.#campaignAtMs = this.#deps.deps.monotonicMs() + rank * CAMPAIGN_STAGGER_MS;
   }
 
+  /** A message to a peer was lost. */
   peerUnreachable(peer: string): void {
     this.#raft.peerUnreachable(peer);
   }
 
+  /** The connection to a peer is gone. */
   peerLost(peer: string): void {
     this.#raft.peerUnreachable(peer);
     this.leaderLost(peer);
@@ -237,6 +245,7 @@ export class ReplicatedLog implements SignStateReplicator {
     else this.#raft.leaderLost(leader);
   }
 
+  /** Shows a peer at once that this cosigner leads, if it does. */
   heartbeat(peer: string): void {
     this.#raft.heartbeat(peer);
   }
@@ -309,6 +318,7 @@ export class ReplicatedLog implements SignStateReplicator {
     }
   }
 
+  /** @returns the new entry's index; undefined if the log accepts no entries now */
   propose(data: Uint8Array): bigint | undefined {
     const proposed = this.#raft.propose(data);
     if (proposed.kind === 'dropped') return undefined;
@@ -316,6 +326,7 @@ export class ReplicatedLog implements SignStateReplicator {
     return proposed.index;
   }
 
+  /** Finds the intent for these bytes in the current term, or proposes it. */
   ensureIntent(message: ParsedSignBytes): bigint | undefined {
     const found = this.#deps.state.latestIntent(message.chainId, message);
     // The replicated state may still have an intent after its entry was compacted. Nobody can sign
@@ -327,11 +338,16 @@ export class ReplicatedLog implements SignStateReplicator {
     return isThere ? found.index : this.propose(encodeIntent(message, this.#deps.state.resetNumberOf(message)));
   }
 
+  /** Whether a member has all entries on disk. Then a transfer takes a moment only. */
   hasAll(peer: string): boolean {
     const { progress, lastIndex } = this.#raft.status();
     return progress.some(({ name, match }) => name === peer && match === lastIndex);
   }
 
+  /**
+   * @param among - without `to`: the members of which the one with the longest log is chosen, the preferred first
+   * @returns undefined if the transfer has begun, else the reason why not
+   */
   transferLeadership(to: string | undefined, among?: readonly string[]): string | undefined {
     const { role, leader, progress } = this.#raft.status();
     if (role !== 'leader') return `not the leader; ${leader ?? 'nobody'} leads`;
@@ -345,6 +361,7 @@ export class ReplicatedLog implements SignStateReplicator {
     return this.#raft.transferLeadership(target) ? undefined : `${target} cannot take over`;
   }
 
+  /** Stands for election. The others may vote for this member, even if they still hear their leader. */
   takeOver(): void {
     if (this.#deps.mayVote()) this.#raft.campaign(true);
   }
@@ -357,6 +374,7 @@ export class ReplicatedLog implements SignStateReplicator {
     this.#snapshot = this.#raft.compact(index, this.#deps.state.encodeSnapshot(index));
   }
 
+  /** The whole durable state of the log as it is in memory now, for a snapshot of the store. */
   restorable(): RestoredState {
     const { term, vote, commit, firstIndex } = this.#raft.status();
     const snapshot =

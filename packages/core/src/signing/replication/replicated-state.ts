@@ -17,7 +17,6 @@
 import { compareHrs, equalBytes, type Hrs, hrsKey, type ParsedSignBytes, SignStateError } from '@quorumsign/sign-state';
 import type { Entry } from 'raft-ts';
 import type { EpochEnd, Intent, Result } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex, hexToBytes } from '../bytes.js';
 import { sentResetNumber } from '../resets/chain-resets.js';
 import { decodeEntryData, decodeSnapshotData, encodeSnapshotData, isWellFormed } from './entry-data.js';
 
@@ -244,7 +243,7 @@ export class ReplicatedState {
         results.push({
           signBytes: message.bytes,
           signature,
-          extensionHash: first === undefined ? new Uint8Array() : hexToBytes(first[0]),
+          extensionHash: first === undefined ? new Uint8Array() : Uint8Array.fromHex(first[0]),
           extensionSignature: first?.[1] ?? new Uint8Array(),
           life: this.resetNumberOf(message),
         });
@@ -342,7 +341,7 @@ export class ReplicatedState {
 
   /** Keeps a result whose signature is valid. */
   #add({ message, result }: UnverifiedResult): void {
-    this.addVerified(message, result.signature, bytesToHex(result.extensionHash), result.extensionSignature);
+    this.addVerified(message, result.signature, result.extensionHash.toHex(), result.extensionSignature);
   }
 
   #addIntent(intent: LoggedIntent): void {

@@ -7,8 +7,8 @@ import type { Coordinator } from '../coordinator/coordinator.js';
 import type { OwnStore } from '../fence/own-store.js';
 import type { Holds } from '../holds/holds.js';
 import type { Doubt } from '../replication/doubt.js';
+import type { ReplicatedLog } from '../replication/replicated-log.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
-import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { OwnResets } from '../resets/chain-resets.js';
 import { safetyMargin } from '../safety-margin.js';
 import type { ChainHeights } from '../signer/chain-heights.js';
@@ -30,7 +30,7 @@ interface CreateRequestsDeps {
   readonly heights: ChainHeights;
   readonly holds: Pick<Holds, 'readings' | 'refusal'>;
   readonly state: ReplicatedState;
-  readonly log: SignStateReplicator;
+  readonly log: ReplicatedLog;
   readonly doubt: Pick<Doubt, 'forwarded'>;
   readonly ownStore: Pick<OwnStore, 'releases'>;
   readonly resets: OwnResets;

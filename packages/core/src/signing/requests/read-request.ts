@@ -4,7 +4,6 @@
  */
 
 import { assertExtensionOf, type ParsedSignBytes, SignStateError } from '@quorumsign/sign-state';
-import { bytesToHex } from '../bytes.js';
 import type { HeldRequest, IncomingRequest } from '../types.js';
 
 export interface Reading {
@@ -25,7 +24,7 @@ export function readRequest(
   try {
     const message = parse(asked.signBytes);
     if (bytes !== undefined) assertExtensionOf(message, bytes);
-    const extension = bytes && { bytes, hash: bytesToHex(sha256(bytes)) };
+    const extension = bytes && { bytes, hash: sha256(bytes).toHex() };
     const deadlineMs = nowMs + Math.min(asked.holdMs, holdMsMax);
     return { id, node, key, message, extension, arrivedMs: nowMs, deadlineMs, origin, answer, forwardedTo: undefined };
   } catch (error) {

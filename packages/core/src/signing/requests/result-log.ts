@@ -5,19 +5,19 @@
 
 import { formatHrs } from '@quorumsign/sign-state';
 import type { Result } from '../../gen/cosigner/cosigner.js';
-import { hexToBytes, NOTHING } from '../bytes.js';
+import { NOTHING } from '../bytes.js';
 import type { SignedVote, VoteSigning } from '../coordinator/vote-signing.js';
 import { impossible } from '../errors.js';
 import { encodeResult } from '../replication/entry-data.js';
+import type { ReplicatedLog } from '../replication/replicated-log.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
-import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { CoreDeps } from '../types.js';
 import type { Requests } from './requests.js';
 
 export interface ResultLogDeps {
   readonly deps: CoreDeps;
   readonly state: ReplicatedState;
-  readonly log: SignStateReplicator;
+  readonly log: ReplicatedLog;
   readonly requests: Requests;
   readonly votes: VoteSigning;
 }
@@ -41,7 +41,7 @@ export class ResultLog {
     this.#results.push({
       signBytes: message.bytes,
       signature: whole,
-      extensionHash: hexToBytes(hash),
+      extensionHash: Uint8Array.fromHex(hash),
       extensionSignature: extension ?? NOTHING,
       life: state.resetNumberOf(message),
     });

@@ -5,7 +5,7 @@
 
 import type { BoundSession } from '@quorumsign/frost';
 import { type RawShareRequest, Refusal, type ShareReply, type ShareRequest } from '../../gen/cosigner/cosigner.js';
-import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
+import type { ReplicatedLog } from '../replication/replicated-log.js';
 import type { Batches } from '../storage/batches.js';
 import type { Connection } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
@@ -29,7 +29,7 @@ export interface ShareAnswersDeps {
   readonly reporter: MarkReporter;
   readonly batches: Batches;
   readonly outbox: Outbox;
-  log(): SignStateReplicator;
+  log(): ReplicatedLog;
   isConnection(connection: Connection): boolean;
   /** Whether shares may leave; `soon`: within a moment. */
   releases(): 'yes' | 'soon' | 'no';

@@ -9,8 +9,8 @@
 import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
 import type { ShareReply } from '../../gen/cosigner/cosigner.js';
 import type { IdleWork } from '../idle-work.js';
+import type { ReplicatedLog } from '../replication/replicated-log.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
-import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { Batches } from '../storage/batches.js';
 import { heightBudgetRecord, type RestoredCore } from '../storage/records.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions } from '../types.js';
@@ -35,7 +35,7 @@ export interface SignerDeps {
   readonly outbox: Outbox;
   readonly idle: IdleWork;
   readonly chains: ReadonlyMap<string, CoreChain>;
-  log(): SignStateReplicator;
+  log(): ReplicatedLog;
   state(): ReplicatedState;
   chain(chainId: string): CoreChain | undefined;
   isConnection(connection: Connection): boolean;

@@ -27,7 +27,6 @@ import {
   type StorePosition,
   TruncateRecord,
 } from '../../gen/cosigner/cosigner.js';
-import { hexToBytes } from '../bytes.js';
 import { type Epoch, FIRST_EPOCH, NO_EPOCH } from '../epoch.js';
 import type { ResetsByChain } from '../resets/chain-resets.js';
 import type { CoreRecord } from '../types.js';
@@ -145,7 +144,7 @@ export function admissionRecord(
 export function epochRecord({ number, name }: Epoch, begunMs = 0, wasRecovered?: boolean): CoreRecord {
   const payload = EpochRecord.encode({
     number,
-    name: hexToBytes(name),
+    name: Uint8Array.fromHex(name),
     begunMs: BigInt(Math.trunc(begunMs)),
     recordsVersion: FORMATS.storeRecord.version,
     wasRecovered,
@@ -154,7 +153,7 @@ export function epochRecord({ number, name }: Epoch, begunMs = 0, wasRecovered?:
 }
 
 export function closingRecord(change: string): CoreRecord {
-  return { type: RECORD_CLOSING, payload: ClosingRecord.encode({ change: hexToBytes(change) }).finish() };
+  return { type: RECORD_CLOSING, payload: ClosingRecord.encode({ change: Uint8Array.fromHex(change) }).finish() };
 }
 
 export function changeRecord(change: ChangeRecord): CoreRecord {

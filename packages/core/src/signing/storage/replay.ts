@@ -19,7 +19,6 @@ import {
   type StorePosition,
   TruncateRecord,
 } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex } from '../bytes.js';
 import { type Epoch, FIRST_EPOCH, isSameEpoch } from '../epoch.js';
 import type { ChainResets } from '../resets/chain-resets.js';
 import type { CoreRecord } from '../types.js';
@@ -163,7 +162,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
         break;
       case RECORD_EPOCH: {
         const record = EpochRecord.decode(payload);
-        const epoch = { number: record.number, name: bytesToHex(record.name) };
+        const epoch = { number: record.number, name: record.name.toHex() };
         wasRecovered ||= record.wasRecovered === true;
         // The first record of a store names its epoch.
         if (isSameEpoch(now.epoch, epoch)) break;
@@ -171,7 +170,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
         break;
       }
       case RECORD_CLOSING:
-        now.closedFor = bytesToHex(ClosingRecord.decode(payload).change);
+        now.closedFor = ClosingRecord.decode(payload).change.toHex();
         break;
       case RECORD_CHANGE:
         changes = decodeChangeRecord(payload);

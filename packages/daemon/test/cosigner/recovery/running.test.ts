@@ -2,7 +2,6 @@
 
 import { type HomeContents, planRecovery, type RecoveryPlan, recoveredRecords } from '@quorumsign/core';
 import { describe, expect, it } from 'vitest';
-import { bytesToHex } from '../../../../core/src/signing/bytes.js';
 import { storeName } from '../../../../core/src/signing/fence/own-position.js';
 import { foldRecords } from '../../../../core/src/signing/storage/replay.js';
 import { CHAIN, EpochCluster } from '../../../../core/test/epochs/epoch-cluster.js';
@@ -29,7 +28,7 @@ function recover(cluster: EpochCluster, names: readonly string[], height: bigint
       ...rest,
       chains: chains.map(({ chainId, group }) => ({ chainId, key: group.groupKey })),
     }));
-    const stand = { name: bytesToHex(storeName(storeId, hashes.hmacSha256)), batches: BigInt(disk.length) };
+    const stand = { name: storeName(storeId, hashes.hmacSha256).toHex(), batches: BigInt(disk.length) };
     const stores = [{ place: 'store', isCurrent: true, stand, state: foldRecords(disk) }];
     return { ...backup(name, known), ...(name === 'a' ? { hasStore: true, stores } : {}) };
   });
