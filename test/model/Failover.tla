@@ -14,7 +14,9 @@ CONSTANTS
   LateFrames,      \* whether frames of a dead leader still arrive
   Retriers,        \* these have a timer that repeats a campaign
   Doubting,        \* on another's word: "probes" is the rule; "believes" and "ignores" break it
-  Answering        \* TRUE is the rule: the leader answers probes
+  Answering,       \* TRUE is the rule: the leader answers probes
+  Deaf,            \* whether the leader sends heartbeats, but gets no frame
+  Calming          \* the frames that end a doubt; {"reply"} is the rule
 
 VARIABLES
   alive,           \* the leader
@@ -28,7 +30,7 @@ vars == <<alive, voter, longer, role, grants, kept, net>>
 
 Leader == 0
 Members == {Leader} \cup Honest \cup Liars \cup Dead
-Up == IF alive THEN Honest \cup {Leader} ELSE Honest
+Up == IF alive /\ ~Deaf THEN Honest \cup {Leader} ELSE Honest
 Majorities == {some \in SUBSET Members : 2 * Cardinality(some) > Cardinality(Members)}
 HasLeader(m) == role[m] \in {"follows", "doubts"}
 Won == \E m \in Honest : grants[m] \in Majorities
@@ -72,8 +74,9 @@ Answer(m, rival, frames) ==
 (* The leader never forgets itself, so it keeps no pre-vote. Nor is a liar's kept: it can come again at any step. *)
 Receive(f) ==
   LET m == f.to  frames == net \ {f} IN
-  CASE m = Leader -> Stay(frames \cup IF Answering THEN Send("heartbeat", m, {f.from}) ELSE {}) /\ UNCHANGED kept
-    [] f.type = "heartbeat" -> Become(m, "follows", frames) /\ UNCHANGED kept
+  CASE m = Leader -> Stay(frames \cup IF Answering THEN Send("reply", m, {f.from}) ELSE {}) /\ UNCHANGED kept
+    [] f.type \in {"reply", "heartbeat"} ->
+         (IF f.type \in Calming \/ role[m] # "doubts" THEN Become(m, "follows", frames) ELSE Stay(frames)) /\ UNCHANGED kept
     [] f.type = "probe" /\ m # Leader ->
          IF Doubting = "believes" /\ HasLeader(m) THEN Campaign(m, frames) ELSE Doubt(m, frames) /\ UNCHANGED kept
     [] f.type = "pre-vote" ->
@@ -89,12 +92,13 @@ VoteWaits(m) ==
 
 LosePatience(m) ==
   /\ role[m] = "doubts"
-  /\ m \in Untimely \/ {Frame("probe", m, Leader), Frame("heartbeat", Leader, m)} \cap net = {}
+  /\ m \in Untimely \/ {Frame("probe", m, Leader), Frame("reply", Leader, m)} \cap net = {}
   /\ Campaign(m, net)
 
 Step(action) == ~Won /\ action /\ UNCHANGED <<alive, voter, longer>>
 Work == Step((\E f \in net : Receive(f)) \/ \E m \in Honest : VoteWaits(m) \/ LosePatience(m))
-Beat == Step(alive /\ \E m \in Honest : Receive(Frame("heartbeat", Leader, m)))
+(* A deaf leader's heartbeats are too rare to cut every campaign short. *)
+Beat == Step(alive /\ \E m \in Honest : (Deaf => HasLeader(m)) /\ Receive(Frame("heartbeat", Leader, m)))
 Lie == Step(\E x \in Liars, m \in Honest, type \in {"probe", "pre-vote", "grant"} : Receive(Frame(type, x, m)))
 
 (* The timer is slower than frames and doubts. One that could fire at any step would cut every campaign short. *)
@@ -116,7 +120,7 @@ FairSpec == Spec /\ WF_vars(Work) /\ \A m \in Retriers : SF_vars(Retry(m))
 --------------------------------------------------------------------------------
 (* The properties that must hold. *)
 
-KeepsLeader == (alive /\ (Untimely \cup Liars) \notin Majorities) => ~Won
-ReplacesLeader == ~alive ~> Won
+KeepsLeader == (alive /\ ~Deaf /\ (Untimely \cup Liars) \notin Majorities) => ~Won
+ReplacesLeader == (~alive \/ Deaf) ~> Won
 
 ================================================================================

@@ -15,6 +15,8 @@ const RULES = {
   retriers: [],
   doubting: 'probes',
   answering: true,
+  deaf: false,
+  calming: ['reply'],
   invariants: ['KeepsLeader'],
   temporal: undefined,
   small: true,
@@ -22,6 +24,7 @@ const RULES = {
 const BAD_LINK = { untimely: [1] };
 const DEAD = { death: 'at first', voters: [1, 2], longer: [[], [1], [2]], invariants: [], temporal: 'ReplacesLeader' };
 const DIES = { ...DEAD, death: 'at any step', early: [1], voters: [1], longer: [[2]] };
+const DEAF = { ...DEAD, death: 'never', deaf: true };
 const TWO_DEAD = { ...DEAD, honest: [1, 2, 3], dead: [4], voters: [1], longer: [[3, 4]] };
 
 /** Must hold. */
@@ -30,6 +33,7 @@ const RIGHT = [
   { name: 'failover: 3, one liar', honest: [1], liars: [2] },
   { name: 'failover: 5, one bad link, one liar', ...BAD_LINK, honest: [1, 2, 3], liars: [4], early: [1] },
   { name: 'failover: 3, a dead leader', ...DEAD, stale: [1, 2] },
+  { name: 'failover: 3, a deaf leader', ...DEAF },
   { name: 'failover: 5, two are dead', ...TWO_DEAD },
   { name: 'failover: 3, the leader dies, with a retry', ...DIES, ...BAD_LINK, lateFrames: true, retriers: [1] },
 ];
@@ -39,6 +43,7 @@ const WRONG = [
   { name: 'failover: a probe is believed', ...BAD_LINK, doubting: 'believes' },
   { name: 'failover: no doubt of its own', ...DEAD, doubting: 'ignores' },
   { name: 'failover: probes get no answer', ...BAD_LINK, answering: false },
+  { name: 'failover: a heartbeat counts as a reply', ...DEAF, calming: ['reply', 'heartbeat'] },
   { name: 'failover: no retry, a campaign before the death', ...DIES, ...BAD_LINK },
   { name: 'failover: no retry, a late heartbeat', ...DIES, lateFrames: true },
   { name: 'failover: no retry, a pre-vote of the dead', ...TWO_DEAD, stale: [4], keepers: [3] },
@@ -63,6 +68,8 @@ function constantsOf(variant) {
     `  Retriers = ${set(variant.retriers)}`,
     `  Doubting = "${variant.doubting}"`,
     `  Answering = ${String(variant.answering).toUpperCase()}`,
+    `  Deaf = ${String(variant.deaf).toUpperCase()}`,
+    `  Calming = ${set(variant.calming.map((type) => `"${type}"`))}`,
   ];
 }
 

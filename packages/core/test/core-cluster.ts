@@ -90,6 +90,8 @@ export interface ClusterOptions {
   readonly chainHeight?: bigint;
   /** No pulse arrives, so a slow or silent leader stays. */
   readonly keepsLeader?: boolean;
+  /** Default 50, which is half of the product's. */
+  readonly heartbeatMs?: number;
   /** Makes every member's Raft; default `createRaft`. */
   readonly makeRaft?: RaftFactory;
 }
@@ -116,6 +118,8 @@ export class CoreCluster {
   readonly working = new Set<string>();
   /** A round trip between two members takes this much longer, ms. */
   apartMs = 0;
+  /** No frame that is sent now arrives before this time. */
+  stallsUntilMs: ((from: string, to: string) => number) | undefined;
   /** What each signs of raw bytes, from its next start on. */
   readonly rawBytes = new Map<string, RawBytesPolicy>();
   /** Every cosigner's configuration of the one chain that it starts with, by name. */
@@ -134,6 +138,7 @@ export class CoreCluster {
   readonly #shares: SigningShare[];
   readonly #threshold: number;
   readonly #delayMs: number;
+  readonly #heartbeatMs: number;
   readonly #keepsLeader: boolean;
   readonly #makeRaft: RaftFactory;
 
@@ -145,6 +150,7 @@ export class CoreCluster {
   private constructor(options: ClusterOptions, frost: Frost) {
     const { seed, members = 3, threshold = 2, delayMs = 3, makeRaft = createRaft } = options;
     this.#makeRaft = makeRaft;
+    this.#heartbeatMs = options.heartbeatMs ?? 50;
     this.#keepsLeader = options.keepsLeader === true;
     this.random = prng(seed);
     this.#frost = frost;
@@ -252,7 +258,7 @@ export class CoreCluster {
           chains: [chain],
           deadlineMs: 2500,
           tickMs: TICK_MS,
-          heartbeatMs: 50,
+          heartbeatMs: this.#heartbeatMs,
           electionMs: 300,
           // Curve points take most of the time.
           noncesReady: 4,
@@ -502,7 +508,11 @@ export class CoreCluster {
     }
     const key = `${from.name}>${to}`;
     const travelMs = this.apartMs / 2 + 0.2 + this.random(this.#delayMs * 100) / 100;
-    const atMs = Math.max(this.#lastArrival.get(key) ?? 0, this.nowMs + travelMs);
+    const atMs = Math.max(
+      this.#lastArrival.get(key) ?? 0,
+      this.nowMs + travelMs,
+      this.stallsUntilMs?.(from.name, to) ?? 0,
+    );
     this.#lastArrival.set(key, atMs);
     this.#at(atMs, () => {
       if (this.#links.get(pair(from.name, to)) !== link) return;

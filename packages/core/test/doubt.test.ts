@@ -131,21 +131,73 @@ describe('a leader that hangs', () => {
   });
 });
 
-it.each([
-  [3, 2],
-  [5, 3],
-])('a leader of %i that hears nobody hands over, although its followers hear it', async (members, threshold) => {
-  const { cluster, leader, followers, pauseLeader, signMs, newTerms } = await settled({ members, threshold });
-  // Its pauses teach the followers to wait longer than from one of its frames to the next.
-  pauseLeader([60, 80, 110, 160, 250]);
-  expect(newTerms()).toBe(0);
-  cluster.isFull = (_, to) => to === leader;
-  cluster.begin(leader, cluster.vote({ height: 7n }), undefined, 'node');
-  expect(signMs(followers[0])).toBeLessThan(700);
-  expect(newTerms(followers)).toBe(1);
+describe.each([0, 100, 200, 300, 400])('a leader that is heard, but %i ms later hears nobody,', (laterMs) => {
+  it.each([
+    [3, 2, true],
+    [3, 2, false],
+    [5, 3, true],
+  ])(
+    'is replaced by %i members that it has made patient (t = %i, an own node: %s)',
+    async (members, threshold, hasNode) => {
+      const { cluster, leader, followers, pauseLeader, signMs, newTerms } = await settled({
+        members,
+        threshold,
+        heartbeatMs: 100,
+      });
+      // Its pauses teach the followers to wait longer than from one of its frames to the next.
+      pauseLeader([60, 80, 110, 160, 250]);
+      cluster.run(laterMs);
+      expect(newTerms()).toBe(0);
+      cluster.isFull = (_, to) => to === leader;
+      if (hasNode) cluster.begin(leader, cluster.vote({ height: 7n }), undefined, 'node');
+      expect(signMs(followers[0])).toBeLessThan(700);
+      expect(newTerms(followers)).toBe(1);
+    },
+  );
+
+  it('is replaced by distant members', async () => {
+    const { cluster, leader, followers, signMs } = await settled({ apartMs: 80, heartbeatMs: 100 });
+    cluster.run(laterMs);
+    cluster.isFull = (_, to) => to === leader;
+    expect(signMs(followers[0])).toBeLessThan(700 + 7 * 80);
+  });
 });
 
 describe('no term is lost to', () => {
+  it.each([
+    [450, false],
+    [1500, true],
+  ])('a leader that reads %i ms late while its own frames keep coming (busy: %s)', async (lateMs, isBusy) => {
+    const { cluster, leader, followers, begin, signMs, newTerms } = await settled();
+    if (isBusy) cluster.working.add(leader);
+    cluster.run(1500);
+    const readMs = cluster.nowMs + lateMs;
+    cluster.stallsUntilMs = (_, to) => (to === leader ? readMs : 0);
+    const asked = begin(followers[0]);
+    let hasProbed = false;
+    cluster.tamper = (from, _, { probe }) => {
+      hasProbed ||= probe && from === followers[1];
+    };
+    expect(cluster.run(200, () => hasProbed)).toBe(true);
+    const frame = Frame.encode({ ...emptyFrame(), features: PROBES }).finish();
+    for (let ms = 0; ms < lateMs; ms += 100) {
+      for (const name of followers) cluster.deliver(leader, name, frame);
+      cluster.run(100);
+    }
+    signMs(followers[0], asked);
+    cluster.run(1000);
+    expect(newTerms()).toBe(0);
+  });
+
+  it('links of the leader that stall for 900 ms while only its own node waits', async () => {
+    const { cluster, leader, signMs, newTerms } = await settled({ heartbeatMs: 100 });
+    const healedMs = cluster.nowMs + 900;
+    cluster.stallsUntilMs = (...ends) => (ends.includes(leader) ? healedMs : 0);
+    expect(signMs(leader)).toBeGreaterThanOrEqual(900);
+    cluster.run(1000);
+    expect(newTerms()).toBe(0);
+  });
+
   it('far followers whose disks all keep a vote waiting for a second', async () => {
     const { cluster, leader, followers, signMs, newTerms } = await settled({ apartMs: 200 });
     for (const name of followers) cluster.slowDisks.set(name, 1000);

@@ -16,7 +16,6 @@ import type { Entry } from './log.js';
 import type { AppendReply, HeartbeatReply } from './message.js';
 import { Progress } from './progress.js';
 import { isQuorum, quorumIndex } from './quorum.js';
-import { unansweredTicksMax } from './roles.js';
 import { head, type Leadership, type RaftState, send } from './state.js';
 import { traceEntries } from './trace.js';
 import type { ProposeResult } from './types.js';
@@ -45,7 +44,6 @@ export function startLeading(state: RaftState): void {
   state.leading = {
     progress: new Map(peers.map((peer) => [peer, new Progress(peer, next, inflightMax)])),
     heartbeatElapsed: 0,
-    unansweredTicks: 0,
     uncommittedBytes: state.journal.log.bytesAfter(state.commit),
     transferTarget: undefined,
     transferElapsed: 0,
@@ -90,8 +88,6 @@ export function tickLeader(state: RaftState, leading: Leadership): void {
     leading.transferElapsed += 1;
     if (leading.transferElapsed >= electionTicks) leading.transferTarget = undefined;
   }
-  leading.unansweredTicks = state.commit < state.journal.log.lastIndex ? leading.unansweredTicks + 1 : 0;
-  if (leading.unansweredTicks === unansweredTicksMax(state)) handOverUnheard(state, leading);
   leading.heartbeatElapsed += 1;
   if (leading.heartbeatElapsed < heartbeatTicks) return;
   leading.heartbeatElapsed = 0;
@@ -185,19 +181,6 @@ function appendOwn(state: RaftState, data: Uint8Array): Entry {
 function handOverIfReady(state: RaftState, leading: Leadership, progress: Progress): void {
   if (leading.transferTarget !== progress.name || progress.match !== state.journal.log.lastIndex) return;
   send(state, { type: 'timeout-now', ...head(state, progress.name) }, 'term-durable');
-}
-
-/**
- * The followers of a deaf leader still hear it, so they would keep it until its lease ends. It cannot
- * learn who has all entries, and leads on if the election fails.
- */
-function handOverUnheard(state: RaftState, { progress }: Leadership): void {
-  const isFollowing = (member: string): boolean => progress.get(member)?.state === 'replicate';
-  const [furthest] = [...progress.values()]
-    .filter(({ name }) => isFollowing(name))
-    .sort((a, b) => Number(b.match - a.match));
-  if (furthest !== undefined && isQuorum(state.options.members, isFollowing))
-    send(state, { type: 'timeout-now', ...head(state, furthest.name) }, 'term-durable');
 }
 
 function sendAppends(state: RaftState, progress: Progress): void {

@@ -74,21 +74,14 @@ export function retrySoon(state: RaftState): void {
   state.electionTimeout = Math.min(state.electionTimeout, state.electionElapsed + wait);
 }
 
-/** A leader hands over after so many. Followers with slow disks answer only heartbeats, so one must fit in. */
-export function unansweredTicksMax({ options }: RaftState): number {
-  return 2 * options.electionTicks;
-}
-
 /** Ticks until one does more than count; see {@link Raft.quietTicks}. */
-export function quietTicks(state: RaftState): number {
-  const { options, leading, deferred, electionElapsed, electionTimeout } = state;
+export function quietTicks({ options, leading, deferred, electionElapsed, electionTimeout }: RaftState): number {
   const due = deferred.size === 0 ? electionTimeout : Math.min(electionTimeout, options.leaseTicks);
   const left =
     leading === undefined
       ? due - electionElapsed
       : Math.min(options.heartbeatTicks - leading.heartbeatElapsed, options.leaseTicks - electionElapsed);
-  const untilHandOver = leading === undefined ? 0 : unansweredTicksMax(state) - leading.unansweredTicks;
-  return Math.max(1, untilHandOver > 0 ? Math.min(left, untilHandOver) : left);
+  return Math.max(1, left);
 }
 
 /** Traces a new role, term or leader. */

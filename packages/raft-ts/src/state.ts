@@ -23,8 +23,6 @@ export interface Leadership {
   /** All other members by name. */
   readonly progress: Map<string, Progress>;
   heartbeatElapsed: number;
-  /** Ticks for which an entry has waited while no follower has answered anything. */
-  unansweredTicks: number;
   /** Total data of the entries after the commit index, in bytes. */
   uncommittedBytes: number;
   transferTarget: string | undefined;

@@ -80,7 +80,6 @@ function dispatch(state: RaftState, message: Message): void {
       const progress = leading?.progress.get(message.from);
       if (leading === undefined || progress === undefined) return;
       progress.recentlyActive = true;
-      leading.unansweredTicks = 0;
       if (message.type === 'append-reply') handleAppendReply(state, leading, message);
       else handleHeartbeatReply(state, leading, message);
       return;

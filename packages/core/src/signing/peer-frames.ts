@@ -14,7 +14,6 @@ import type { Frame } from '../gen/cosigner/cosigner.js';
 import type { Components } from './components.js';
 import { badInput, droppedFor } from './errors.js';
 import type { Connection, CoreDeps, CoreMember, CoreOptions } from './types.js';
-import { PROBES } from './wire/features.js';
 import { decodeRaftMessage, encodeRaftMessage } from './wire/frame-codec.js';
 import { decodeFrame } from './wire/peer-decoding.js';
 
@@ -90,7 +89,7 @@ export class PeerFrames {
       view.heard(member.name, frame);
       if (!fence.take(connection, frame)) return;
       if (frame.pulse !== undefined) components.vitals.heard(member.name, frame.pulse);
-      components.doubt.heard(member.name, ((frame.features ?? 0) & PROBES) !== 0);
+      components.doubt.heard(member.name, frame);
       if (frame.shareReplies.length > 0) components.checkup.rollCall.answered(member.name);
       const answersBefore = requests.answered;
       for (const reply of frame.shareReplies) coordinator.sessions.shareReplied(member, reply);
@@ -136,7 +135,7 @@ export class PeerFrames {
     }
     if (missesLeader) log.heartbeat(peer);
     log.drain();
-    if (missesLeader) components.doubt.peerDoubts();
+    if (missesLeader) components.doubt.peerDoubts(peer);
     const { marks } = frame;
     if (marks !== undefined && coordinator.reports.merge(peer, marks))
       this.#deps.marksReported(marks.complete ? undefined : marks.marks.map(({ chainId }) => chainId));

@@ -135,6 +135,10 @@ export interface Frame {
   probe?:
     | boolean
     | undefined;
+  /** The sender has read a probe or a pre-vote of the receiver. */
+  probeReply?:
+    | boolean
+    | undefined;
   /** Sent when the record of a chain changes, and while the chain is held. */
   pauses?: PauseNotes | undefined;
 }
@@ -1024,6 +1028,7 @@ function createBaseFrame(): Frame {
     served: undefined,
     pulse: undefined,
     probe: undefined,
+    probeReply: undefined,
     pauses: undefined,
   };
 }
@@ -1105,6 +1110,9 @@ export const Frame: MessageFns<Frame> = {
     }
     if (message.probe !== undefined) {
       writer.uint32(192).bool(message.probe);
+    }
+    if (message.probeReply !== undefined) {
+      writer.uint32(200).bool(message.probeReply);
     }
     if (message.pauses !== undefined) {
       PauseNotes.encode(message.pauses, writer.uint32(242).fork()).join();
@@ -1317,6 +1325,14 @@ export const Frame: MessageFns<Frame> = {
             }
 
             message.probe = reader.bool();
+            continue;
+          }
+          case 25: {
+            if (tag !== 200) {
+              break;
+            }
+
+            message.probeReply = reader.bool();
             continue;
           }
           case 30: {

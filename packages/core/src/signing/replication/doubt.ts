@@ -6,7 +6,9 @@
  * Raft's pre-vote succeeds only if a majority has done the same.
  */
 
+import type { Frame } from '../../gen/cosigner/cosigner.js';
 import type { CoreOptions } from '../types.js';
+import { PROBES } from '../wire/features.js';
 import type { Outbox } from '../wire/outbox.js';
 
 /** A vote may take this long beyond its round trip, so that most votes cause no probe. */
@@ -17,13 +19,15 @@ const SELDOM_MS = 8000;
 const PATIENCE_OF_ELECTION = 1 / 6;
 /** A leader that has kept a probe waiting gets so many times as long for the next one. */
 const PATIENCE_FACTOR = 2;
+/** Other frames than the reply add at most this part of the election timeout. */
+const GRACE_OF_ELECTION = 3 / 2;
 const HALF_LIFE_MS = 30_000;
 /** A longer silence was a failure, and says nothing about the pauses of a busy member. */
 const PAUSE_MS_MAX = 1000;
 
 export interface DoubtDeps {
   readonly options: Pick<CoreOptions, 'tickMs' | 'heartbeatMs' | 'electionMs'>;
-  readonly outbox: Pick<Outbox, 'urgentFrame'>;
+  readonly outbox: Pick<Outbox, 'frame' | 'urgentFrame'>;
   nowMs(): number;
   /** The connected peers. */
   peers(): Iterable<string>;
@@ -31,6 +35,7 @@ export interface DoubtDeps {
   leader(): string | undefined;
   /** Undefined: not measured yet. */
   roundTripMs(peer: string): number | undefined;
+  isBusy(peer: string): boolean;
   /** Whether a vote of an own node waits for a leader. */
   isWaiting(): boolean;
   giveUp(leader: string): void;
@@ -41,9 +46,11 @@ interface Probe {
   lookedMs: number;
   /** Only the time in which this cosigner would have read an answer. */
   waitedMs: number;
+  /** What other frames of the leader have added to the patience. */
+  graceMs: number;
 }
 
-/** What has happened since the last frame of a peer. */
+/** What has happened since a peer was last heard, and owed no reply. */
 interface Silence {
   readonly sinceMs: number;
   readonly answersProbes: boolean;
@@ -72,10 +79,18 @@ export class Doubt {
     return this.#silences.values().some(({ answersProbes }) => !answersProbes);
   }
 
-  /** Any frame is a sign of life. */
-  heard(peer: string, answersProbes: boolean): void {
+  /** Any frame is a sign of life, but only a reply shows that the leader hears. */
+  heard(peer: string, { features = 0, probeReply }: Pick<Frame, 'features' | 'probeReply'>): void {
+    const { options, leader, isBusy } = this.#deps;
+    const answersProbes = (features & PROBES) !== 0;
+    const probe = this.#silences.get(peer)?.probe;
+    // A busy leader may be far behind with reading. Another one would only inherit its work.
+    if (probe !== undefined && answersProbes && !probeReply && !isBusy(peer) && (leader() ?? peer) === peer) {
+      probe.graceMs = Math.min(probe.waitedMs + options.heartbeatMs, GRACE_OF_ELECTION * options.electionMs);
+      return;
+    }
     const nowMs = this.#deps.nowMs();
-    const tookMs = nowMs - (this.#silences.get(peer)?.probe?.sentMs ?? nowMs) - (this.#deps.roundTripMs(peer) ?? 0);
+    const tookMs = nowMs - (probe?.sentMs ?? nowMs) - (this.#deps.roundTripMs(peer) ?? 0);
     if (tookMs <= PAUSE_MS_MAX && tookMs > this.#pauseMs(peer)) this.#pauses.set(peer, { tookMs, atMs: nowMs });
     this.#silences.set(peer, { sinceMs: nowMs, answersProbes });
   }
@@ -93,8 +108,9 @@ export class Doubt {
     if (silence !== undefined) silence.forwardedMs ??= nowMs;
   }
 
-  /** Another follower misses the leader. Its word counts for nothing, so this one asks for itself. */
-  peerDoubts(): void {
+  /** A peer misses the leader. Its word counts for nothing, so a follower asks for itself. */
+  peerDoubts(peer: string): void {
+    this.#deps.outbox.frame(peer).probeReply = true;
     const leader = this.#deps.leader();
     if (leader !== undefined) this.#probe([leader]);
   }
@@ -124,16 +140,17 @@ export class Doubt {
     if (silence === undefined || silence.probe !== undefined) return;
     const nowMs = this.#deps.nowMs();
     // Release 0.4.0 sends heartbeats instead of answers, so all of its silence counts.
-    silence.probe = { sentMs: nowMs, lookedMs: nowMs, waitedMs: silence.answersProbes ? 0 : nowMs - silence.sinceMs };
+    const waitedMs = silence.answersProbes ? 0 : nowMs - silence.sinceMs;
+    silence.probe = { sentMs: nowMs, lookedMs: nowMs, waitedMs, graceMs: 0 };
     for (const peer of peers) this.#deps.outbox.urgentFrame(peer).probe = true;
   }
 
-  #patienceMs(leader: string, { answersProbes }: Silence): number {
+  #patienceMs(leader: string, { answersProbes, probe }: Silence): number {
     const { electionMs } = this.#deps.options;
     const roundTripMs = this.#deps.roundTripMs(leader);
     if (roundTripMs === undefined || !answersProbes) return electionMs;
     const learnedMs = PATIENCE_FACTOR * Math.min(electionMs, this.#pauseMs(leader));
-    return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs, learnedMs);
+    return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs + (probe?.graceMs ?? 0), learnedMs);
   }
 
   #pauseMs(peer: string): number {

@@ -37,7 +37,7 @@ export function splitFrame(frame: Frame, bytesMax: number, sizeOf: (frame: Frame
 
 /** Each function puts one item of the frame into another frame. */
 function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
-  const { position, remembered, lives: resets, stores, marks, served, pulse, probe } = frame;
+  const { position, remembered, lives: resets, stores, marks, served, pulse, probe, probeReply } = frame;
   if (served !== undefined) {
     yield (into) => {
       into.served = served;
@@ -55,12 +55,8 @@ function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
       into.lives = resets;
     };
   }
-  if (pulse !== undefined || probe !== undefined) {
-    yield (into) => {
-      into.pulse = pulse;
-      into.probe = probe;
-    };
-  }
+  if (pulse !== undefined || probe !== undefined || probeReply !== undefined)
+    yield (into) => Object.assign(into, { pulse, probe, probeReply });
   for (const each of frame.shareReplies) yield (into) => into.shareReplies.push(each);
   for (const copy of frame.shareCopies?.copies ?? []) {
     yield (into) => {
