@@ -12,3 +12,14 @@ it('a sentry that is one vote behind gets it, although the leader died right aft
   cluster.kill('a');
   expect(cluster.vote('b', 2n)).toBe('signed');
 });
+
+it('a sentry is refused the very last vote of a leader that died, once a later one is signed', () => {
+  const cluster = new EpochCluster(['a', 'b', 'c'], 2);
+  cluster.vote('a', 1n);
+  cluster.lead('a');
+  const answer = cluster.ask('a', 2n);
+  cluster.until(() => answer()?.kind === 'signed');
+  cluster.kill('a');
+  expect(cluster.vote('b', 3n)).toBe('signed');
+  expect(cluster.vote('c', 2n)).toBe('denied');
+});
