@@ -124,6 +124,20 @@ describe('a leader that hangs', () => {
     expect(signMs(followers[0], asked)).toBeLessThan(200);
   });
 
+  it('is replaced as soon as ever after one of its replies was lost', async () => {
+    const { cluster, leader, followers, signMs } = await settled();
+    cluster.run(10_000);
+    let lost = 0;
+    cluster.tamper = (from, _, frame) => {
+      if (from === leader && frame.probeReply && ++lost <= 2) frame.probeReply = undefined;
+    };
+    signMs(followers[0]);
+    cluster.run(2000);
+    expect(lost).toBeGreaterThan(0);
+    stop(cluster, leader);
+    expect(signMs(followers[0])).toBeLessThan(100);
+  });
+
   it('is replaced without any vote, when its lease ends', async () => {
     const { cluster, leader, followers } = await settled();
     stop(cluster, leader);
@@ -144,6 +158,7 @@ describe.each([0, 100, 200, 300, 400])('a leader that is heard, but %i ms later 
         threshold,
         heartbeatMs: 100,
       });
+      cluster.working.add(leader);
       // Its pauses teach the followers to wait longer than from one of its frames to the next.
       pauseLeader([60, 80, 110, 160, 250]);
       cluster.run(laterMs);
@@ -165,13 +180,19 @@ describe.each([0, 100, 200, 300, 400])('a leader that is heard, but %i ms later 
 
 describe('no term is lost to', () => {
   it.each([
-    [450, false],
-    [1500, true],
-  ])('a leader that reads %i ms late while its own frames keep coming (busy: %s)', async (lateMs, isBusy) => {
-    const { cluster, leader, followers, begin, signMs, newTerms } = await settled();
-    if (isBusy) cluster.working.add(leader);
-    cluster.run(1500);
-    const readMs = cluster.nowMs + lateMs;
+    ['a leader with a sudden burst of work', false, 50],
+    ['a busy leader that is often behind', true, 200],
+  ])('%s, which reads 900 ms late while its own frames keep coming', async (_, isBusy, gapMs) => {
+    const { cluster, leader, followers, begin, signMs, newTerms, pauseLeader } = await settled();
+    if (isBusy) {
+      cluster.working.add(leader);
+      pauseLeader([60, 80, 110, 160]);
+      for (let times = 0; times < 3; times++) {
+        cluster.input(leader, (core) => core.tick(400));
+        cluster.run(600);
+      }
+    }
+    const readMs = cluster.nowMs + 900;
     cluster.stallsUntilMs = (_, to) => (to === leader ? readMs : 0);
     const asked = begin(followers[0]);
     let hasProbed = false;
@@ -180,9 +201,9 @@ describe('no term is lost to', () => {
     };
     expect(cluster.run(200, () => hasProbed)).toBe(true);
     const frame = Frame.encode({ ...emptyFrame(), features: PROBES }).finish();
-    for (let ms = 0; ms < lateMs; ms += 100) {
+    for (let ms = 0; ms < 900; ms += gapMs) {
       for (const name of followers) cluster.deliver(leader, name, frame);
-      cluster.run(100);
+      cluster.run(gapMs);
     }
     signMs(followers[0], asked);
     cluster.run(1000);

@@ -180,7 +180,7 @@ export function createComponents(
     peers: () => connections.keys(),
     leader: () => (log.isLeader ? undefined : log.leader),
     roundTripMs: (peer) => vitals.roundTripMs(peer),
-    isBusy: (peer) => vitals.pulseOf(peer)?.isBusy === true,
+    behindMs: (peer) => vitals.pulseOf(peer)?.cpuMs ?? 0,
     isWaiting: () => requests.requests.hasForwarded,
     giveUp: (leader) => log.leaderLost(leader),
   });

@@ -19,8 +19,6 @@ const SELDOM_MS = 8000;
 const PATIENCE_OF_ELECTION = 1 / 6;
 /** A leader that has kept a probe waiting gets so many times as long for the next one. */
 const PATIENCE_FACTOR = 2;
-/** Other frames than the reply add at most this part of the election timeout. */
-const GRACE_OF_ELECTION = 3 / 2;
 const HALF_LIFE_MS = 30_000;
 /** A longer silence was a failure, and says nothing about the pauses of a busy member. */
 const PAUSE_MS_MAX = 1000;
@@ -35,7 +33,8 @@ export interface DoubtDeps {
   leader(): string | undefined;
   /** Undefined: not measured yet. */
   roundTripMs(peer: string): number | undefined;
-  isBusy(peer: string): boolean;
+  /** How long a peer says that its inputs wait to be read. */
+  behindMs(peer: string): number;
   /** Whether a vote of an own node waits for a leader. */
   isWaiting(): boolean;
   giveUp(leader: string): void;
@@ -46,14 +45,14 @@ interface Probe {
   lookedMs: number;
   /** Only the time in which this cosigner would have read an answer. */
   waitedMs: number;
-  /** What other frames of the leader have added to the patience. */
-  graceMs: number;
 }
 
-/** What has happened since a peer was last heard, and owed no reply. */
+/** What has happened since the last frame of a peer. */
 interface Silence {
   readonly sinceMs: number;
   readonly answersProbes: boolean;
+  /** When the oldest probe left after which frames have come, but no reply. */
+  readonly unansweredMs: number | undefined;
   forwardedMs?: number;
   probe?: Probe;
 }
@@ -79,20 +78,15 @@ export class Doubt {
     return this.#silences.values().some(({ answersProbes }) => !answersProbes);
   }
 
-  /** Any frame is a sign of life, but only a reply shows that the leader hears. */
+  /** Any frame is a sign of life, but only a reply shows that the peer hears. */
   heard(peer: string, { features = 0, probeReply }: Pick<Frame, 'features' | 'probeReply'>): void {
-    const { options, leader, isBusy } = this.#deps;
-    const answersProbes = (features & PROBES) !== 0;
-    const probe = this.#silences.get(peer)?.probe;
-    // A busy leader may be far behind with reading. Another one would only inherit its work.
-    if (probe !== undefined && answersProbes && !probeReply && !isBusy(peer) && (leader() ?? peer) === peer) {
-      probe.graceMs = Math.min(probe.waitedMs + options.heartbeatMs, GRACE_OF_ELECTION * options.electionMs);
-      return;
-    }
     const nowMs = this.#deps.nowMs();
-    const tookMs = nowMs - (probe?.sentMs ?? nowMs) - (this.#deps.roundTripMs(peer) ?? 0);
+    const last = this.#silences.get(peer);
+    const tookMs = nowMs - (last?.probe?.sentMs ?? nowMs) - (this.#deps.roundTripMs(peer) ?? 0);
     if (tookMs <= PAUSE_MS_MAX && tookMs > this.#pauseMs(peer)) this.#pauses.set(peer, { tookMs, atMs: nowMs });
-    this.#silences.set(peer, { sinceMs: nowMs, answersProbes });
+    const answersProbes = (features & PROBES) !== 0;
+    const unansweredMs = probeReply || !answersProbes ? undefined : (last?.unansweredMs ?? last?.probe?.sentMs);
+    this.#silences.set(peer, { sinceMs: nowMs, answersProbes, unansweredMs });
   }
 
   disconnected(peer: string): void {
@@ -124,7 +118,8 @@ export class Doubt {
     const { sinceMs, forwardedMs, probe } = silence;
     if (probe === undefined) {
       // A leader that was heard since the last vote may keep that one waiting for long, so the pauses grow.
-      const againMs = Math.min(options.heartbeatMs, 2 * USUAL_MS + sinceMs - this.#forwardedMs);
+      const grownMs = Math.min(options.heartbeatMs, 2 * USUAL_MS + sinceMs - this.#forwardedMs);
+      const againMs = this.#isDeaf(leader, silence) ? USUAL_MS : grownMs;
       const dueMs = forwardedMs === undefined ? sinceMs + againMs : forwardedMs + USUAL_MS;
       if (nowMs() >= dueMs + (roundTripMs(leader) ?? 0) && !isBehind && isWaiting()) this.#probe(peers());
       return;
@@ -140,17 +135,24 @@ export class Doubt {
     if (silence === undefined || silence.probe !== undefined) return;
     const nowMs = this.#deps.nowMs();
     // Release 0.4.0 sends heartbeats instead of answers, so all of its silence counts.
-    const waitedMs = silence.answersProbes ? 0 : nowMs - silence.sinceMs;
-    silence.probe = { sentMs: nowMs, lookedMs: nowMs, waitedMs, graceMs: 0 };
+    silence.probe = { sentMs: nowMs, lookedMs: nowMs, waitedMs: silence.answersProbes ? 0 : nowMs - silence.sinceMs };
     for (const peer of peers) this.#deps.outbox.urgentFrame(peer).probe = true;
   }
 
-  #patienceMs(leader: string, { answersProbes, probe }: Silence): number {
+  #patienceMs(leader: string, silence: Silence): number {
     const { electionMs } = this.#deps.options;
     const roundTripMs = this.#deps.roundTripMs(leader);
-    if (roundTripMs === undefined || !answersProbes) return electionMs;
-    const learnedMs = PATIENCE_FACTOR * Math.min(electionMs, this.#pauseMs(leader));
-    return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs + (probe?.graceMs ?? 0), learnedMs);
+    if (roundTripMs === undefined || !silence.answersProbes) return electionMs;
+    const learnedMs = this.#isDeaf(leader, silence) ? 0 : PATIENCE_FACTOR * Math.min(electionMs, this.#pauseMs(leader));
+    return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs, learnedMs);
+  }
+
+  /** The gaps between a deaf leader's frames look like pauses, and would earn it patience enough for each one. */
+  #isDeaf(leader: string, { unansweredMs = Number.POSITIVE_INFINITY }: Silence): boolean {
+    const { options, nowMs, roundTripMs, behindMs } = this.#deps;
+    return (
+      nowMs() - unansweredMs >= options.electionMs + (roundTripMs(leader) ?? 0) + PATIENCE_FACTOR * behindMs(leader)
+    );
   }
 
   #pauseMs(peer: string): number {
