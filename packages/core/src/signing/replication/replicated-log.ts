@@ -119,7 +119,7 @@ export class ReplicatedLog {
     this.#countedMs = deps.monotonicMs();
   }
 
-  /** The state at this moment, which the release of a share checks. The other getters give what was last reported. */
+  /** The state at this moment, which the release of a share checks. `role`, `term` and `leader` below are as last reported. */
   get current(): Pick<Raft, 'term' | 'leader' | 'durableTerm' | 'lastIndex' | 'durableIndex' | 'termAt'> {
     return this.#raft;
   }
@@ -237,7 +237,10 @@ export class ReplicatedLog {
     this.leaderLost(peer);
   }
 
-  /** All followers may stand at once, because Raft orders rivals by their logs and names. */
+  /**
+   * The leader's next message makes it the leader again. All followers may stand at once, because Raft
+   * orders rivals by their logs and names.
+   */
   leaderLost(leader: string): void {
     if (this.#raft.leader !== leader) return;
     // A campaign comes first, so that a pre-vote that has waited meets its rival.
