@@ -176,6 +176,14 @@ describe.each([0, 100, 200, 300, 400])('a leader that is heard, but %i ms later 
     cluster.isFull = (_, to) => to === leader;
     expect(signMs(followers[0])).toBeLessThan(700 + 7 * 80);
   });
+
+  it('is replaced by distant members in time, although its own node makes it send many pulses', async () => {
+    const { cluster, leader, followers, signMs } = await settled({ apartMs: 80, heartbeatMs: 100 });
+    cluster.run(laterMs);
+    cluster.isFull = (_, to) => to === leader;
+    cluster.begin(leader, cluster.vote({ height: 2n }), undefined, 'node');
+    expect(signMs(followers[0])).toBeLessThan(1700);
+  });
 });
 
 describe('no term is lost to', () => {

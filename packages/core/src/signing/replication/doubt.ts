@@ -118,10 +118,10 @@ export class Doubt {
     const { sinceMs, forwardedMs, probe } = silence;
     if (probe === undefined) {
       // A leader that was heard since the last vote may keep that one waiting for long, so the pauses grow.
-      const grownMs = Math.min(options.heartbeatMs, 2 * USUAL_MS + sinceMs - this.#forwardedMs);
-      const againMs = this.#isDeaf(leader, silence) ? USUAL_MS : grownMs;
-      const dueMs = forwardedMs === undefined ? sinceMs + againMs : forwardedMs + USUAL_MS;
-      if (nowMs() >= dueMs + (roundTripMs(leader) ?? 0) && !isBehind && isWaiting()) this.#probe(peers());
+      const againMs = Math.min(options.heartbeatMs, 2 * USUAL_MS + sinceMs - this.#forwardedMs);
+      const usualMs = forwardedMs === undefined ? sinceMs + againMs : forwardedMs + USUAL_MS;
+      const dueMs = this.#isDeaf(leader, silence) ? sinceMs + USUAL_MS : usualMs + (roundTripMs(leader) ?? 0);
+      if (nowMs() >= dueMs && !isBehind && isWaiting()) this.#probe(peers());
       return;
     }
     // A tick that comes late shows that this process had no CPU. The answer may lie in its socket.
@@ -143,7 +143,9 @@ export class Doubt {
     const { electionMs } = this.#deps.options;
     const roundTripMs = this.#deps.roundTripMs(leader);
     if (roundTripMs === undefined || !silence.answersProbes) return electionMs;
-    const learnedMs = this.#isDeaf(leader, silence) ? 0 : PATIENCE_FACTOR * Math.min(electionMs, this.#pauseMs(leader));
+    // The round trip of the first probe is long over.
+    if (this.#isDeaf(leader, silence)) return PATIENCE_OF_ELECTION * electionMs;
+    const learnedMs = PATIENCE_FACTOR * Math.min(electionMs, this.#pauseMs(leader));
     return roundTripMs + Math.max(PATIENCE_OF_ELECTION * electionMs, learnedMs);
   }
 
