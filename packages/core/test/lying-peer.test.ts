@@ -73,6 +73,21 @@ describe('a frame', () => {
     );
   });
 
+  it('that is split loses no field, also one that is added later', () => {
+    // The outbox puts the first three on each fragment, and a ceremony has frames of its own.
+    const { epoch, version, features, ceremony, ...fields } = emptyFrame();
+    const nested = { shareCopies: { copies: ['copy'] }, pauses: { notes: ['note'] } };
+    const filled = Object.entries(fields).map(([name, empty]) => [name, Array.isArray(empty) ? [name] : name]);
+    const frame = { ...emptyFrame(), ...Object.fromEntries(filled), ...nested };
+    expect(frame.probeReply).toBe('probeReply');
+    const fragments = splitFrame(frame, 1, () => 1);
+    for (const name of Object.keys(fields))
+      expect(
+        fragments.map((fragment) => fragment[name]),
+        name,
+      ).toContainEqual(frame[name]);
+  });
+
   it('that is too large leaves in fragments, and without an item that fits in no frame', () => {
     const outbox = new Outbox(new Uint8Array());
     const refusal = Refusal.BY_RULE;
