@@ -186,6 +186,21 @@ describe.each([0, 100, 200, 300, 400])('a leader that is heard, but %i ms later 
   });
 });
 
+describe.each([4, 5])('a leader of %i that keeps only one follower', (members) => {
+  it.each([0, 470, 940])('is replaced by the three that reach each other (%i ms later)', async (laterMs) => {
+    for (const hasNode of [false, true]) {
+      for (const asker of [1, 2]) {
+        const { cluster, leader, followers, signMs } = await settled({ members, threshold: 3, heartbeatMs: 100 });
+        for (const name of followers.slice(3)) cluster.kill(name);
+        cluster.run(laterMs);
+        for (const name of followers.slice(0, 2)) cluster.partition(leader, name);
+        if (hasNode) cluster.begin(leader, cluster.vote({ height: 2n }), undefined, 'node');
+        expect(signMs(followers[asker])).toBeLessThan(700);
+      }
+    }
+  });
+});
+
 describe('no term is lost to', () => {
   it.each([
     ['a leader with a sudden burst of work', false, 50],

@@ -133,9 +133,11 @@ export class PeerFrames {
       if (message !== undefined) log.step(message);
       missesLeader ||= message?.type === 'pre-vote';
     }
-    if (missesLeader) log.heartbeat(peer);
+    // A leader without a majority can sign nothing. Its answer would keep its last followers out of the election.
+    const answers = missesLeader && (log.hasLeader || !log.isLeader);
+    if (answers) log.heartbeat(peer);
     log.drain();
-    if (missesLeader) components.doubt.peerDoubts(peer);
+    if (answers) components.doubt.peerDoubts(peer);
     const { marks } = frame;
     if (marks !== undefined && coordinator.reports.merge(peer, marks))
       this.#deps.marksReported(marks.complete ? undefined : marks.marks.map(({ chainId }) => chainId));
