@@ -201,7 +201,43 @@ describe.each([4, 5])('a leader of %i that keeps only one follower', (members) =
   });
 });
 
+describe('a follower that deposes the leader with a short log', () => {
+  it.each([
+    [3, 2],
+    [5, 3],
+  ])('leaves %i members without one for less than an election timeout', async (members, threshold) => {
+    for (let seed = 1; seed <= 4; seed++) {
+      const { cluster, followers, begin, signMs, newTerms } = await settled({ seed, members, threshold });
+      cluster.tamper = (_from, to, frame) => {
+        if (to !== followers[0] || newTerms() > 0) return;
+        frame.raft = frame.raft.filter(({ type }) => type !== RaftType.APPEND);
+        for (const reply of frame.forwardReplies) reply.notLeader = true;
+      };
+      const asked = begin(followers[0]);
+      cluster.run(2000, () => newTerms() > 0);
+      expect(signMs(followers[0], asked)).toBeLessThan(300);
+      expect(newTerms()).toBe(2);
+    }
+  });
+});
+
 describe('no term is lost to', () => {
+  it.each([
+    [3, 2],
+    [5, 3],
+  ])('a hand-over that one of %i members hears of late, while many of its votes wait', async (members, threshold) => {
+    const { cluster, leader, followers, signMs, newTerms } = await settled({ members, threshold });
+    const [late, next] = followers;
+    cluster.stallsUntilMs = (from, to) => (from === next && to === late ? cluster.nowMs + 60 : 0);
+    cluster.input(leader, (core) => core.transferLeadership(next));
+    cluster.run(500, () => cluster.core(leader).status().role !== 'leader');
+    const vote = cluster.vote({ height: 5n });
+    const asked = ['a', 'b', 'c', 'd'].map((node) => cluster.begin(late, vote, undefined, node));
+    expect(cluster.run(500, () => cluster.core(late).status().role === 'candidate')).toBe(false);
+    for (const each of asked) signMs(late, each);
+    expect([cluster.leader(), newTerms()]).toEqual([next, 1]);
+  });
+
   it.each([
     ['a leader with a sudden burst of work', false, 50],
     ['a busy leader that is often behind', true, 200],

@@ -67,7 +67,7 @@ export function restartElectionTimer(state: RaftState): void {
   state.electionTimeout = (state.leader === undefined ? electionTicks : leaseTicks) + random(electionTicks);
 }
 
-/** A campaign met a rival. The next one follows after a few ticks, not after a whole timeout. */
+/** A campaign met a rival, or cannot win. This member's next one follows after a few ticks, not a whole timeout. */
 export function retrySoon(state: RaftState): void {
   const { electionTicks, random } = state.options;
   const wait = RETRY_TICKS_MIN + random(Math.ceil(electionTicks / 2));

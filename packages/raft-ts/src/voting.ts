@@ -25,7 +25,7 @@ export function forgetLeader(state: RaftState): void {
 
 /**
  * Answers a pre-vote, or lets it wait. Term and vote do not change. At most, this member ends its
- * own rival campaign.
+ * own rival campaign, or begins one sooner.
  */
 export function handlePreVote(state: RaftState, message: VoteRequest): void {
   // A leader that campaigns has given up its lease.
@@ -54,6 +54,8 @@ export function handlePreVote(state: RaftState, message: VoteRequest): void {
     send(state, { type: 'pre-vote-reply', ...head(state, message.from, message.term), granted }, departure);
   } else {
     refuseVote(state, 'pre-vote-reply', message.from);
+    // A forced campaign with a short log deposes the leader, and loses. Those who refused it need not wait for a winner.
+    if (message.term > state.term && state.vote === undefined && state.leader === undefined) retrySoon(state);
   }
 }
 

@@ -40,6 +40,27 @@ describe('split votes', () => {
   });
 });
 
+describe('a member that refuses the pre-vote of a candidate with a short log', () => {
+  it.each([
+    ['campaigns soon', undefined, 3n, 'pre-candidate'],
+    ['waits for the candidate that it has voted for', 'c', 3n, 'follower'],
+    ['waits if the pre-vote is a late one for this term', undefined, 2n, 'follower'],
+  ])('%s', (_, vote, term, expected) => {
+    const solo = new Solo({ term: 2n, vote, log: [1n] });
+    solo.receive('pre-vote', 'b', term);
+    solo.tick(ELECTION_TICKS / 2);
+    expect(role(solo)).toBe(expected);
+  });
+
+  it('keeps its leader, also if the pre-vote is forced', () => {
+    const solo = new Solo({ term: 2n, log: [1n] });
+    solo.receive('heartbeat', 'c', 2n);
+    solo.receive('pre-vote', 'b', 3n, { force: true });
+    solo.tick(ELECTION_TICKS / 2);
+    expect(solo.raft.leader).toBe('c');
+  });
+});
+
 describe('pre-vote (§9.6)', () => {
   it('§9.6: a pre-vote changes neither term nor vote, on either side', () => {
     const solo = new Solo({ term: 3n });

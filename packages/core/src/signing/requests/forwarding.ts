@@ -29,6 +29,12 @@ const EMPTY: Omit<ForwardReply, 'id'> = {
   proof: undefined,
 };
 
+/**
+ * A leader that has handed over says so to every request, until the follower hears of the new term. So such
+ * answers within this time count as one. It is a little shorter than the pause before a request is forwarded again.
+ */
+const NOT_LEADER_MS = 40;
+
 export interface ForwardingDeps {
   readonly deps: CoreDeps;
   readonly outbox: Outbox;
@@ -49,6 +55,7 @@ export interface ForwardingDeps {
 
 export class Forwarding {
   readonly #deps: ForwardingDeps;
+  #notLeaderMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ForwardingDeps) {
     this.#deps = deps;
@@ -115,6 +122,10 @@ export class Forwarding {
       if (reply.denied !== '' && requests.denyHere(request)) return;
       // The next look at the request forwards it again, perhaps to another leader.
       request.forwardedTo = undefined;
+      if (reply.notLeader) {
+        if (deps.monotonicMs() - this.#notLeaderMs < NOT_LEADER_MS) return;
+        this.#notLeaderMs = deps.monotonicMs();
+      }
       this.#deps.policy.uselessAnswer(from.peer, request.message.chainId);
       return;
     }
