@@ -22,8 +22,8 @@ const [BATCH, POOL] = [8, 256];
 const [BLOCK_BYTES, BLOCKS] = [4096, 1024];
 const COMMITMENT_BYTES = 64;
 
-collectLessOftenWhenBusy();
 const [role, directory, port, ...nodes] = process.argv.slice(2);
+collectLessOftenWhenBusy(nodes.length);
 const address = `127.0.0.1:${port}`;
 const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) => fs.readFileSync(join(directory, `${name}.pem`)));
 const same = (bytes) => bytes;

@@ -1,7 +1,6 @@
 /** The program: runs one command line on the real system and ends with its exit code. */
 
 import { keepMemoryOutOfCores } from './exposure.js';
-import { collectLessOftenWhenBusy } from './heap.js';
 import { main } from './main.js';
 import { systemContext } from './system-context.js';
 
@@ -10,7 +9,6 @@ import { systemContext } from './system-context.js';
 // folders.
 process.umask(0o077);
 keepMemoryOutOfCores();
-collectLessOftenWhenBusy();
 // The launcher does this even earlier. Without a handler, SIGUSR1 would open Node's debugger at any
 // later time.
 for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});

@@ -3,8 +3,10 @@
 import { setFlagsFromString } from 'node:v8';
 
 const LOOK_MS = 10_000;
-/** The part of a CPU from which a process counts as busy. One chain takes far less. */
+/** The part of a CPU from which a process counts as busy. */
 const BUSY = 0.15;
+/** With fewer chains there is little CPU to save, and a flood of bad input would make the process larger. */
+const MANY_CHAINS = 16;
 
 /**
  * Under the launcher's limit, V8 collects the whole heap whenever it has grown by a third. With many
@@ -12,9 +14,11 @@ const BUSY = 0.15;
  * larger.
  */
 export function collectLessOftenWhenBusy(
+  chains: number,
   system: Pick<NodeJS.Process, 'cpuUsage'> = process,
   setFlags: (flags: string) => void = setFlagsFromString,
 ): void {
+  if (chains < MANY_CHAINS) return;
   let beforeMs = 0;
   setInterval(() => {
     const usedMs = system.cpuUsage().user / 1000;

@@ -8,7 +8,7 @@ import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode, usageError } from '@quoru
 import { logOutput, withoutBlocking } from '@quorumsign/daemon';
 import type { CommandContext } from './context.js';
 import { assertUnexposed } from './exposure.js';
-import { keepHeapSmall } from './heap.js';
+import { collectLessOftenWhenBusy, keepHeapSmall } from './heap.js';
 import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
 
@@ -65,7 +65,10 @@ export function systemContext(): SystemContext {
       return () => process.off('SIGHUP', callback);
     },
     caller: () => ({ input: process.stdin, cancel: () => process.exit(EXIT_UNREACHABLE) }),
-    createCosigner: async (config, deps) => (await import('@quorumsign/daemon/cosigner')).createCosigner(config, deps),
+    createCosigner: async (config, deps) => {
+      collectLessOftenWhenBusy(config.chains.length);
+      return (await import('@quorumsign/daemon/cosigner')).createCosigner(config, deps);
+    },
     keepHeapSmall,
     assertUnexposed: () => {
       // This module is missing if Node was built without its debugger.
