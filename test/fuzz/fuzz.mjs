@@ -108,11 +108,14 @@ async function run() {
   }
 }
 
-/** Asks the status, because a refusal over gRPC names the mark in compressed headers, which the fuzzer does not read. */
+/**
+ * Asks the status, because a refusal over gRPC names the mark in compressed headers, which the fuzzer does not read.
+ * Only the cosigners that have signed have that mark.
+ */
 async function followMarks(targets, goesOn) {
   while (goesOn()) {
-    const status = await cluster.status(cluster.names[0]);
-    for (const { chainId, height } of status?.chains ?? [])
+    const statuses = await Promise.all(cluster.names.map((name) => cluster.status(name)));
+    for (const { chainId, height } of statuses.flatMap((status) => status?.chains ?? []))
       targets.find(({ name }) => chainId === `fuzz-${name}`)?.oracle.follow(BigInt(height ?? 0));
     await sleep(1000);
   }

@@ -172,11 +172,11 @@ export const SUITES = [
     ],
     // In a shorter run of these targets, the check for growth would measure a heap that still settles.
     long: [
-      3300,
+      4200,
       [
         fuzz('--minutes 25', 'tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http'),
         fuzz('--minutes 10', 'peer'),
-        fuzz('--minutes 10', 'cosigner'),
+        fuzz('--minutes 25', 'cosigner'),
       ].join(' && '),
     ],
   },
