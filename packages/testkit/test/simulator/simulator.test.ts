@@ -67,7 +67,7 @@ describe('a schedule', () => {
     let probesGivenUp = 0;
     // So slow a network lets elections overtake each other.
     const network = { latencyMs: 600, jitterMs: 1, datagrams: false };
-    const { violation } = await runPlan(drawPlan(11, { raft: 'broken', resets: 1, network }), (event) => {
+    const { violation } = await runPlan(drawPlan(14, { raft: 'broken', resets: 1, network }), (event) => {
       if (event.kind === 'answered' && event.node === 'operator' && event.outcome.kind === 'gave-up') probesGivenUp++;
     });
     expect(violation).toBeUndefined();
