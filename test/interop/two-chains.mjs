@@ -19,8 +19,6 @@ export function onTwoChains({ program, keep, prepare = (_cluster) => {}, further
       // The node's default. To look for news every 10 ms costs CPU, and only short blocks need it.
       for (const at of slow.nodes) slow.configure(at, { 'consensus.peer_gossip_sleep_duration': '100ms' });
       const cluster = adopt(await dialled('tcp')(slow));
-      // Ten nodes and all cosigners fill this one machine. Each command would take its CPU from the votes of all.
-      cluster.commandRunner = ['nice', '-n', '19'];
       prepare(cluster);
       await cluster.startAll();
       await cluster.addChain(fast.chainId, listenForSigner(fast), fast.keyFile);

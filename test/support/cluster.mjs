@@ -62,8 +62,6 @@ export class Cluster extends LocalCluster {
   startFlags = [];
   /** Whether cosigners write a trace of their Raft when they are started. */
   isTraced = false;
-  /** The program that starts the commands of `runBeside`, with its arguments. */
-  commandRunner = [];
 
   /** @override */
   startCommand(name) {
@@ -169,8 +167,9 @@ export class Cluster extends LocalCluster {
    */
   runBeside(name, ...args) {
     return new Promise((resolve, reject) => {
-      const [file, ...first] = [...this.commandRunner, this.program, ...this.firstArgs];
-      const child = spawn(file, [...first, ...args, '--home', this.home(name)], { stdio: ['ignore', 'pipe', 'pipe'] });
+      const child = spawn(this.program, [...this.firstArgs, ...args, '--home', this.home(name)], {
+        stdio: ['ignore', 'pipe', 'pipe'],
+      });
       let stdout = '';
       child.stdout.on('data', (bytes) => {
         stdout += bytes;
